@@ -173,6 +173,12 @@ public interface NamespaceView extends AutoCloseable {
      * {@code maxDepth} levels (0: all), for which it may read ahead.
      */
     default LongFunction<Rows<EntryBlock>> directoryScans(String mount, int maxDepth, Set<EntryBlock.Field> fields) {
+        return directoryScans(mount, maxDepth, fields, false);
+    }
+
+    /** Works like {@link #directoryScans(String, int, Set)}. A walk that {@code mayStopEarly} reads only as far ahead as it has already come. */
+    default LongFunction<Rows<EntryBlock>> directoryScans(String mount, int maxDepth, Set<EntryBlock.Field> fields,
+            boolean mayStopEarly) {
         return directory -> scanBlocks(mount, EntryRange.of(directory), fields);
     }
 

@@ -330,9 +330,10 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     }
 
     @Override
-    public LongFunction<Rows<EntryBlock>> directoryScans(String mount, int maxDepth, Set<EntryBlock.Field> fields) {
+    public LongFunction<Rows<EntryBlock>> directoryScans(String mount, int maxDepth, Set<EntryBlock.Field> fields,
+            boolean mayStopEarly) {
         Rights.requireRead(kept.user(), mount);
-        LongFunction<Rows<EntryBlock>> scans = all.directoryScans(mount, maxDepth, fields);
+        LongFunction<Rows<EntryBlock>> scans = all.directoryScans(mount, maxDepth, fields, mayStopEarly);
         return directory -> {
             SubtreeView part = part(mount);
             if (part == null) {

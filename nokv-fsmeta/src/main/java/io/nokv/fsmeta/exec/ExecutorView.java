@@ -346,8 +346,8 @@ class ExecutorView implements NamespaceView {
 
     @Override
     public final LongFunction<Rows<EntryBlock>> directoryScans(String mount, int maxDepth,
-            Set<EntryBlock.Field> fields) {
-        NamespaceReads reads = call(() -> TreeReadAhead.of(reads(mount), maxDepth));
+            Set<EntryBlock.Field> fields, boolean mayStopEarly) {
+        NamespaceReads reads = call(() -> TreeReadAhead.of(reads(mount), maxDepth, mayStopEarly));
         int[] listings = {0};
         return directory -> call(() -> {
             // The listing of a single directory needs only its own region.

@@ -9,6 +9,7 @@ import io.nokv.sql.type.Dialect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -85,6 +86,11 @@ public final class StatementFragments {
         if (PLANNED.isBound()) {
             PLANNED.get().hasLimit = true;
         }
+    }
+
+    /** Returns the check of {@link #hasLimit} for the statement that the calling thread plans. Its result is final once the statement is planned. */
+    public static BooleanSupplier limitOfPlanned() {
+        return PLANNED.isBound() ? PLANNED.get()::hasLimit : () -> false;
     }
 
     public boolean hasLimit() {

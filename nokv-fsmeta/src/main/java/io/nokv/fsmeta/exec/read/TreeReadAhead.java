@@ -36,6 +36,8 @@ public final class TreeReadAhead extends ForwardingView {
     private static final int FIRST_DIRECTORIES = 256;
     private static final int FIRST_BYTES = 128 << 10;
     private static final int MAX_DOUBLINGS = 3;
+    /** For a walk that may stop early, a round covers as many directories as it has left, and as many bytes as it has listed, but at least these. */
+    private static final int MIN_BYTES = 8 << 10;
 
     /** A directory that the walk is in or will come to. The upcoming ones are linked in depth-first order. */
     private final class Directory {
@@ -44,6 +46,8 @@ public final class TreeReadAhead extends ForwardingView {
         final byte[] end;
         /** The subdirectories below this key have been found. */
         byte[] examined;
+        /** The size of the examined entries that {@link TreeReadAhead#listedBytes} does not yet include. */
+        long unlistedBytes;
         /** Whether this object is in the list. A directory that the walk is in can also be upcoming, as another object. */
         boolean isLinked;
         @Nullable
@@ -70,9 +74,14 @@ public final class TreeReadAhead extends ForwardingView {
     /** The directories that the walk is in, the innermost first. */
     private final Deque<Directory> entered = new ArrayDeque<>();
     private final Map<Long, Directory> enteredByInode = new HashMap<>();
+    private final boolean mayStopEarly;
     private int rounds;
+    private long listedDirectories;
+    private long listedBytes;
 
-    private TreeReadAhead(NamespaceReads reads, RemoteReads remote, int maxDepth, Predicate<DirectoryState> isListed) {
+    private TreeReadAhead(NamespaceReads reads, RemoteReads remote, int maxDepth, Predicate<DirectoryState> isListed,
+            boolean mayStopEarly) {
+        this.mayStopEarly = mayStopEarly;
         this.view = reads.view;
         this.remote = remote;
         this.mount = reads.mount;
@@ -83,7 +92,12 @@ public final class TreeReadAhead extends ForwardingView {
 
     /** Returns the reads for a walk that lists every directory down to {@code maxDepth} levels (0: all). They are {@code reads} itself if it is local. */
     public static NamespaceReads of(NamespaceReads reads, int maxDepth) {
-        return of(reads, maxDepth, _ -> true, List.of());
+        return of(reads, maxDepth, false);
+    }
+
+    /** Works like {@link #of(NamespaceReads, int)}. A walk that {@code mayStopEarly} fetches about twice the rows that it lists, in more rounds. */
+    public static NamespaceReads of(NamespaceReads reads, int maxDepth, boolean mayStopEarly) {
+        return of(reads, maxDepth, _ -> true, List.of(), mayStopEarly);
     }
 
     /**
@@ -92,11 +106,16 @@ public final class TreeReadAhead extends ForwardingView {
      * @param roots the directories at which the walk will start, if there are several
      */
     static NamespaceReads of(NamespaceReads reads, int maxDepth, Predicate<DirectoryState> isListed, List<Long> roots) {
+        return of(reads, maxDepth, isListed, roots, false);
+    }
+
+    private static NamespaceReads of(NamespaceReads reads, int maxDepth, Predicate<DirectoryState> isListed,
+            List<Long> roots, boolean mayStopEarly) {
         RemoteReads remote = reads.remote();
         if (remote == null) {
             return reads;
         }
-        TreeReadAhead ahead = new TreeReadAhead(reads, remote, maxDepth, isListed);
+        TreeReadAhead ahead = new TreeReadAhead(reads, remote, maxDepth, isListed, mayStopEarly);
         roots.reversed().forEach(root -> ahead.insertAfter(ahead.head, root, 1));
         return new NamespaceReads(ahead, reads.mount, reads.mountName) {
             @Override
@@ -162,6 +181,7 @@ public final class TreeReadAhead extends ForwardingView {
             }
         }
         entered.push(directory);
+        listedDirectories++;
         enteredByInode.put(inode, directory);
         return directory;
     }
@@ -180,18 +200,25 @@ public final class TreeReadAhead extends ForwardingView {
         List<Directory> round = new ArrayList<>(List.of(directory));
         if (Arrays.equals(remote.cachedUpTo(start), start)) {
             int doublings = Math.min(rounds++, MAX_DOUBLINGS);
+            int directories = mayStopEarly
+                    ? Math.clamp(listedDirectories - entered.size() + 1, 1, FIRST_DIRECTORIES << MAX_DOUBLINGS)
+                    : FIRST_DIRECTORIES << doublings;
+            int bytes = mayStopEarly
+                    ? Math.clamp(listedBytes, MIN_BYTES, FIRST_BYTES << MAX_DOUBLINGS)
+                    : FIRST_BYTES << doublings;
             List<Span> spans = new ArrayList<>(List.of(new Span(start, directory.end)));
-            for (Directory next = head.next; next != null
-                    && round.size() < FIRST_DIRECTORIES << doublings; next = next.next) {
+            for (Directory next = head.next; next != null && round.size() < directories; next = next.next) {
                 round.add(next);
                 spans.add(new Span(Keys.kindPrefix(mount, Inodes.group(next.inode), RowKind.DENTRY), next.end));
             }
-            remote.prefetch(spans, FIRST_BYTES << doublings);
+            remote.prefetch(spans, bytes);
         }
         if (Bytes.ORDER.compare(directory.examined, start) < 0) {
             directory.examined = start;
         }
         examine(round);
+        listedBytes += directory.unlistedBytes;
+        directory.unlistedBytes = 0;
         byte[] cached = remote.cachedUpTo(start);
         return Arrays.equals(cached, start) || Bytes.ORDER.compare(cached, directory.end) > 0 ? directory.end : cached;
     }
@@ -228,6 +255,7 @@ public final class TreeReadAhead extends ForwardingView {
     private void examine(Directory directory, Span span, List<Child> children, List<byte[]> keys, List<Span> xattrs) {
         try (View.Rows rows = view.scan(span.from(), span.to(), false)) {
             while (rows.next()) {
+                directory.unlistedBytes += rows.key().length + rows.value().length;
                 DentryRecord dentry = NamespaceReads.decoded(rows.key(), rows.value(),
                         value -> DentryRecord.decode(value, directory.inode));
                 if (dentry instanceof DentryRecord.Embedded embedded && embedded.body().isDirectory()) {

@@ -17,6 +17,7 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOperators;
+import io.nokv.sql.exec.StatementFragments;
 import io.nokv.sql.exec.bounds.KeyBounds;
 import io.nokv.sql.exec.bounds.KeyRanges;
 import io.nokv.sql.exec.bounds.PathRange;
@@ -38,6 +39,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +57,7 @@ public final class FileScan implements Operator {
 
     /** The mount that a finder reads in one execution. */
     public record Target(Execution execution, NamespaceView view, String mount, FileReader reader,
-            FileColumns columns) {
+            FileColumns columns, boolean mayStopEarly) {
         /** Tests an entry of a walk. It counts a rejected entry as examined, and the scan counts the others. */
         boolean accepts(List<Condition> conditions, BlockListing listing) {
             if (BlockConditions.allHold(conditions, listing.block(), listing.index())) {
@@ -66,7 +68,7 @@ public final class FileScan implements Operator {
         }
 
         FileWalk.Options walkOptions(FileWalk.Filter entries, @Nullable PathGlob glob, long maxDepth) {
-            return new FileWalk.Options(columns.fields(), columns.lookups(), entries, glob, maxDepth);
+            return new FileWalk.Options(columns.fields(), columns.lookups(), entries, glob, maxDepth, mayStopEarly);
         }
     }
 
@@ -87,6 +89,7 @@ public final class FileScan implements Operator {
     private final TableColumn.Reader[] readers;
     private final boolean withXattrs;
     private final FileColumns needed;
+    private final BooleanSupplier hasLimit = StatementFragments.limitOfPlanned();
 
     /** @param key its first part has the mounts */
     public FileScan(KeyBounds key, Finder finder, Output output, @Nullable Expr asOf) {
@@ -245,7 +248,9 @@ public final class FileScan implements Operator {
         private @Nullable FileRow nextFile() {
             while (!ended) {
                 x.tick();
-                source = source == null ? finder.open(new Target(x, view, mount, reader(), needed)) : source;
+                source = source == null
+                        ? finder.open(new Target(x, view, mount, reader(), needed, hasLimit.getAsBoolean()))
+                        : source;
                 FileRow file = source.next();
                 ended = file == null;
                 x.examine(ended ? 0 : 1);

@@ -22,9 +22,10 @@ final class FileWalk implements Rows<FileRow> {
      * @param fields the attributes that the entries need, including the inode number and the type
 
      * @param glob null to enter all directories
+     * @param mayStopEarly whether the statement has a limit
      */
     record Options(Set<Field> fields, FileColumns.Lookups lookups, Filter filter, @Nullable PathGlob glob,
-            long maxDepth) {}
+            long maxDepth, boolean mayStopEarly) {}
 
     /** A test of entries before their paths are built. The walk enters directories whether or not they pass. */
     interface Filter {
@@ -50,7 +51,7 @@ final class FileWalk implements Rows<FileRow> {
         int depth = Math.clamp(options.maxDepth - FileRow.depth(base), 0, Integer.MAX_VALUE);
         BlockListing root = BlockListing.root(
                 new BlockListing.Reads(view, mount, options.fields,
-                        view.directoryScans(mount, depth, options.fields), options.glob, false),
+                        view.directoryScans(mount, depth, options.fields, options.mayStopEarly), options.glob, false),
                 directory, base, range);
         this.walk = root == null || depth == 0 ? null : new PathOrderWalk<>(mount, root, depth);
     }

@@ -15,6 +15,7 @@ import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.NamespacePath;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.SnapshotPaths;
+import io.nokv.sql.exec.StatementFragments;
 import io.nokv.sql.exec.bounds.PathRange;
 import io.nokv.sql.exec.bounds.WalkBounds;
 import io.nokv.sql.exec.column.BlockConditions;
@@ -29,6 +30,7 @@ import io.nokv.sql.exec.scan.TreeBatches;
 import io.nokv.sql.expr.Expr;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The table function SUBTREE, as a walk. It also provides the other ways to get its rows or their totals. */
@@ -39,6 +41,7 @@ public final class SubtreeScan implements Operator {
     private final @Nullable Expr residual;
     private final TableColumn.Reader[] readers;
     private final BlockReader blocks;
+    private final BooleanSupplier hasLimit = StatementFragments.limitOfPlanned();
 
     /**
      * The directory that a call names.
@@ -92,7 +95,7 @@ public final class SubtreeScan implements Operator {
         PathRange all = new PathRange(ranges.getFirst().from(), ranges.getLast().to());
         return new SourceCursor(x, mount, new SubtreeSource(tree.view, mount, tree.root, tree.path.base(),
                 limit >= Integer.MAX_VALUE ? 0 : (int) limit, all, bounds.pattern(x), blocks,
-                BlockConditions.bind(filter, x, mount),
+                BlockConditions.bind(filter, x, mount), hasLimit.getAsBoolean(),
                 () -> {
                     x.tick();
                     x.examine(1);

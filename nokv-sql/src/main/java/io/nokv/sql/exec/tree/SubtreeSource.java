@@ -31,7 +31,7 @@ final class SubtreeSource implements Source {
     SubtreeSource(NamespaceView view, String mount, long directory, String base, int maxDepth, PathRange range,
             PathGlob glob,
             BlockReader reader,
-            List<BlockConditions.Condition> conditions, Runnable tick) {
+            List<BlockConditions.Condition> conditions, boolean mayStopEarly, Runnable tick) {
         this.conditions = conditions;
         this.tick = tick;
         this.reader = reader;
@@ -39,7 +39,8 @@ final class SubtreeSource implements Source {
         // They say where the way goes on.
         needed.addAll(EnumSet.of(Field.INODE, Field.TYPE));
         BlockListing root = BlockListing.root(
-                new BlockListing.Reads(view, mount, needed, view.directoryScans(mount, maxDepth, needed), glob, true),
+                new BlockListing.Reads(view, mount, needed,
+                        view.directoryScans(mount, maxDepth, needed, mayStopEarly), glob, true),
                 directory, base, range);
         this.walk = root == null ? null : new NameOrderWalk<>(mount, root, maxDepth);
     }

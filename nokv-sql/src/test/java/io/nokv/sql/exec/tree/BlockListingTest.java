@@ -79,7 +79,7 @@ class BlockListingTest {
     private List<String> byPath(NamespaceView view, PathRange range, @Nullable PathGlob glob, int depth) {
         List<String> paths = new ArrayList<>();
         try (FileWalk walk = new FileWalk(view, MOUNT, ROOT, "", range,
-                new FileWalk.Options(FIELDS, FileColumns.Lookups.SYMLINKS, _ -> true, glob, depth), () -> {})) {
+                new FileWalk.Options(FIELDS, FileColumns.Lookups.SYMLINKS, _ -> true, glob, depth, false), () -> {})) {
             for (FileRow row = walk.next(); row != null; row = walk.next()) {
                 byte[] target = row.entry().attributes().target();
                 assertEquals(targets.get(row.path()), target == null ? "" : new String(target, StandardCharsets.UTF_8));
