@@ -68,7 +68,22 @@ final class LeafShape {
 
     /** Like {@link #fields}, for a scan that evaluates only some of the conditions on its rows. */
     int[] fieldsFor(List<RexNode> conditions) {
-        ImmutableBitSet needed = neededWith(conditions);
+        return fieldsOf(neededWith(conditions));
+    }
+
+    /** Like {@link #fields}, for a scan that evaluates no condition on its rows. It also omits the projected columns that no consumer reads. */
+    int[] resultFields() {
+        List<RexNode> projects = query.projects();
+        ImmutableBitSet used = query.needed();
+        if (projects == null || used == null) {
+            return fieldsFor(List.of());
+        }
+        return fieldsOf(RelOptUtil.InputFinder.bits(IntStream.range(0, projects.size())
+                .filter(i -> used.get(i) || !(projects.get(i) instanceof RexInputRef)).mapToObj(projects::get).toList(),
+                null));
+    }
+
+    private int[] fieldsOf(ImmutableBitSet needed) {
         return IntStream.of(columns).map(i -> needed.get(i) ? i : -1).toArray();
     }
 

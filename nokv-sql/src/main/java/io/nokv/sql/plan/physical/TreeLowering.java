@@ -95,7 +95,7 @@ final class TreeLowering {
         PlanNode node = shape.scan(PlanNode.TREE_WALK, "files" + shown(walk) + detail,
                 walk.used().isEmpty() ? rows : Math.max(1, key.rows() / 64), byPath, walked);
         if (scanned != null) {
-            FileScan.Output unfiltered = new FileScan.Output(shape.fieldsFor(List.of()), null, null);
+            FileScan.Output unfiltered = new FileScan.Output(shape.resultFields(), null, null);
             node = orScan(node, new FileScan(key.bounds(), finder, unfiltered, asOf).asScan(scanned));
         }
         for (Restriction equality : inAnyOrder ? attributeEqualities(conditions).reversed() : List.<Restriction>of()) {
@@ -125,7 +125,7 @@ final class TreeLowering {
                 ? scanned(call.function().columns(), false)
                 : null;
         if (scanned != null) {
-            node = orScan(node, new SubtreeScan(arguments, shape.fieldsFor(List.of()), WalkBounds.NONE, List.of(), null)
+            node = orScan(node, new SubtreeScan(arguments, shape.resultFields(), WalkBounds.NONE, List.of(), null)
                     .asScan(scanned));
         }
         return shape.projected(node);

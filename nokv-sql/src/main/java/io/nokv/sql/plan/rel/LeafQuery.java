@@ -122,9 +122,7 @@ public record LeafQuery(Leaf leaf, List<RexNode> conditions, List<RexNode> proje
 
     /** Nobody looks at other fields of the result than these. */
     public LeafQuery needing(ImmutableBitSet fields) {
-        return projects != null && !(leaf instanceof UserTableLeaf)
-                ? this
-                : new LeafQuery(leaf, conditions, projects, fields, type);
+        return new LeafQuery(leaf, conditions, projects, fields, type);
     }
 
     List<RexNode> inLeafTerms(List<RexNode> nodes) {
