@@ -293,6 +293,9 @@ final class ReportRightsModelTest {
                     "SELECT size, path" + from + " ORDER BY size DESC, path LIMIT 5", arguments);
             expect(visible.entrySet().stream().filter(file -> size(file) == 2).map(Map.Entry::getKey), session,
                     "SELECT path" + from + " AND size = 2", arguments);
+            long smallest = all.entrySet().stream().mapToLong(Model::size).min().orElse(0);
+            expect(Stream.of("" + visible.entrySet().stream().filter(file -> size(file) > smallest).count()), session,
+                    "SELECT count(*)" + from + " AND size > (SELECT min(size) FROM files" + asOf + ")", arguments);
             if (!hasPrefix) {
                 expect(visible.values().stream().map(entry -> entry.parent() + "|" + entry.name().escaped()), session,
                         "SELECT parent, name FROM entries" + asOf);

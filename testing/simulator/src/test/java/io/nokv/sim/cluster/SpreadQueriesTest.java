@@ -36,6 +36,8 @@ final class SpreadQueriesTest {
     private static final int SAMPLES = 3;
     /** Counts and sums need a longer encoding now and then. */
     private static final double MAX_BYTES_GROWTH = 1.03;
+    /** The ancestors of the first files, and one page of their directory. All entries take over 600,000 bytes. */
+    private static final long MAX_BYTES_OF_FIRST = 40_000;
     private static final Set<NodeCall> READS = EnumSet.of(NodeCall.GET, NodeCall.SCAN, NodeCall.READ_RANGES,
             NodeCall.CHANGED_KEYS, NodeCall.FRAGMENT, NodeCall.FRAGMENTS, NodeCall.POSITIONS);
     private static final String FILES = " FROM nokv.files WHERE path LIKE '/data/%'";
@@ -50,8 +52,7 @@ final class SpreadQueriesTest {
         PATTERN("search by path pattern", "SELECT path FROM nokv.files WHERE path LIKE '%/run/%eedl%'"),
         PATTERN_SUM("space by path pattern",
                 "SELECT count(*), sum(size) FROM nokv.files WHERE path LIKE '/data/%/c/%1'"),
-        DEPTH("space by owner at a depth",
-                "SELECT uid, count(*), sum(size) FROM nokv.files WHERE depth = 9 GROUP BY uid ORDER BY uid"),
+        DEPTH("files at a depth", "SELECT count(*) FROM nokv.files WHERE depth = 9"),
         SUBQUERY("files above the average",
                 "SELECT count(*) FROM nokv.files WHERE size > (SELECT avg(size) FROM nokv.files)"),
         FIRST("first ten files", "SELECT size > 0 FROM nokv.files WHERE type = 'FILE' LIMIT 10"),
@@ -101,6 +102,10 @@ final class SpreadQueriesTest {
                 assertEquals(cost.rows, atStore.get(name).rows, name);
                 assertEquals(cost.rows, atGateway.get(name).rows, name);
                 trips.get(name).addAll(List.of(atStore.get(name).trips, atGateway.get(name).trips));
+            });
+            USERS.forEach(user -> {
+                long bytes = atGateway.get(user + ": " + Query.FIRST.label).bytes;
+                assertTrue(bytes <= MAX_BYTES_OF_FIRST, () -> user + " fetches " + bytes + " bytes for ten files");
             });
             cluster.doubleRegions();
             Map<String, Cost> split = measureAll(cluster.gateway());

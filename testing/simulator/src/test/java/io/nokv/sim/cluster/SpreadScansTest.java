@@ -46,6 +46,15 @@ final class SpreadScansTest {
             "SELECT count(*), sum(id) FROM labels WHERE class >= 'c0' AND score > 210",
             "SELECT id FROM labels WHERE score = 250 ORDER BY id LIMIT 15");
 
+    /** Conditions that the regions evaluate with the paths of their directories, or with the value of a subquery. */
+    private static final List<String> CONDITIONS = List.of("path LIKE '%/p1_/run/f_7'", "path LIKE '%/é%/%'",
+            "path LIKE '" + TOP + "/%/c/%99' AND size > 400", "path ~ '^/data/.*/p[1-3]./.*dle$'",
+            "path_matches(path, '/data/**/p?/*')", "depth <= 8", "depth = 1", "depth > 9 AND name LIKE 'f1_'",
+            "depth IN (3, 7) AND path NOT LIKE '%2'", "depth = 9 AND substr(name, 2) ~ '^1.$' AND uid = 1",
+            "size > (SELECT max(size) - 2 FROM nokv.files WHERE depth = 9)",
+            "depth = (SELECT max(depth) FROM nokv.files) AND size < (SELECT min(score) + 9 FROM labels)",
+            "name = coalesce((SELECT class FROM labels WHERE id = -1), 'needle')");
+
     private final World world = new World(1, new Knobs(0, 0, 0, 0, 0, 0, 0, 200_000_000), "run the test again", null);
     private final SpreadSqlCluster cluster = new SpreadSqlCluster(world, 5);
     private SqlClient admin;
@@ -61,6 +70,9 @@ final class SpreadScansTest {
             leadersCacheTheirRegionsBeforeTheFirstQuery();
             explainAnalyzeCountsTheCachedRowsOfOtherNodes();
             fragmentsReturnTheRowsOfTheFallbackInItsOrder();
+            regionsFindThePathsOfAWalk();
+            aParameterMayBeAPrefixOrAnotherPattern();
+            aSubQueryFailsOnlyIfARowNeedsIt();
             fragmentsSeeTheWritesOfTheirTransaction();
             aDataErrorHasItsUsualState();
             pathsFollowRenamesAndReplacedDirectories();
@@ -132,6 +144,64 @@ final class SpreadScansTest {
         assertEquals((long) PROJECTS * FILES, value(ada, COUNT));
     }
 
+    /** Runs a query that must use fragments. */
+    private List<List<Object>> inRegions(SqlClient client, String query, Object... parameters) {
+        List<List<Object>> rows = new ArrayList<>();
+        Traffic traffic = Traffic.during(cluster,
+                () -> rows.addAll(cluster.on(client.node(), _ -> client.run(query, parameters))));
+        assertTrue(traffic.byKind().containsKey(NodeCall.FRAGMENTS), query + ": " + traffic.byKind());
+        return rows;
+    }
+
+    /** The user {@code cat} has a uid and nested grants. One of them is below a directory that this user may not list. */
+    private void regionsFindThePathsOfAWalk() {
+        cluster.run(admin, "INSERT INTO nokv.files (path) VALUES ('" + TOP + "/p2/é\\xff/odd')");
+        Stream.concat(Stream.of("CREATE USER cat", "ALTER USER cat UID 8 GID 8", "GRANT SELECT ON labels TO cat"),
+                Stream.of("", "/p1/run", "/p2", "/p8/a/b")
+                        .map(path -> "GRANT SELECT ON DIRECTORY '" + TOP + path + "' TO cat"))
+                .forEach(statement -> cluster.run(admin, statement));
+        int[] fragments = {0};
+        for (SqlClient client : List.of(admin, cluster.connect(cluster.store(), "cat"))) {
+            for (String condition : CONDITIONS) {
+                String from = " FROM nokv.files WHERE " + condition;
+                cluster.run(client, "SET enable_seqscan = off");
+                List<List<Object>> walked = cluster.run(client, "SELECT path, depth" + from);
+                cluster.run(client, "RESET enable_seqscan");
+                assertFalse(walked.isEmpty() && client.equals(admin), condition);
+                if (walked.isEmpty()) {
+                    assertEquals(walked, cluster.run(client, "SELECT path, depth" + from), condition);
+                    continue;
+                }
+                assertEquals(walked, inRegions(client, "SELECT path, depth" + from), condition);
+                assertEquals(walked.subList(0, Math.min(3, walked.size())),
+                        cluster.run(client, "SELECT path, depth" + from + " LIMIT 3"), condition);
+                cluster.declineFragments(() -> fragments[0]++ % 3 == 0);
+                assertEquals(List.of(List.of((long) walked.size())), inRegions(client, "SELECT count(*)" + from),
+                        condition);
+                cluster.declineFragments(() -> false);
+            }
+        }
+    }
+
+    private void aParameterMayBeAPrefixOrAnotherPattern() {
+        String count = "SELECT count(*) FROM nokv.files WHERE path LIKE ? AND size > 0";
+        assertEquals(List.of(List.of((long) FILES)), inRegions(ada, count, TOP + "/p8/%"));
+        assertEquals(List.of(List.of(PROJECTS / 6L)), inRegions(ada, count, "/data/%/needle"));
+        assertEquals(PROJECTS / 6L, (long) cluster.on(ada.node(), _ -> ada.number(count, "/da%/needle")));
+        assertEquals(List.of(List.of(TOP + "/p0/a/b/c/run/needle")), inRegions(ada,
+                "SELECT path FROM nokv.files WHERE path LIKE ? ORDER BY size, path LIMIT 1", "%/p0/%/needle"));
+    }
+
+    private void aSubQueryFailsOnlyIfARowNeedsIt() {
+        for (String column : List.of("size", "depth")) {
+            String count = "SELECT count(*) FROM nokv.files WHERE name LIKE ? AND " + column
+                    + " > (SELECT id FROM labels)";
+            assertEquals(0L, (long) cluster.on(ada.node(), _ -> ada.number(count, "missing")));
+            assertEquals("21000", assertThrows(SqlFailure.class,
+                    () -> cluster.on(ada.node(), _ -> ada.number(count, "needle"))).sqlState());
+        }
+    }
+
     private void fragmentsSeeTheWritesOfTheirTransaction() {
         String sum = "SELECT count(*) FILTER (WHERE score = -1) FROM labels";
         cluster.run(ada, "BEGIN");
@@ -141,6 +211,9 @@ final class SpreadScansTest {
         assertEquals(PROJECTS * FILES - 9L, value(ada, COUNT));
         assertEquals(TOP + "/p40/new/deep/big", value(ada, LARGEST));
         assertEquals(2L, value(ada, sum));
+        cluster.run(ada, "UPDATE nokv.files SET path = '/data/lab/moved' WHERE path = '" + TOP + "/p40/new'");
+        assertEquals(List.of(List.of(5000L)), inRegions(ada,
+                "SELECT size FROM nokv.files WHERE path LIKE '/data/lab/moved/%/big' AND depth = 5"));
         cluster.run(ada, "ROLLBACK");
         assertEquals((long) PROJECTS * FILES, value(ada, COUNT));
         assertEquals(0L, value(ada, sum));

@@ -9,7 +9,7 @@ import io.nokv.sql.setting.Settings;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -52,11 +52,19 @@ final class SpreadSqlCluster extends SimulatedCluster {
     private final int storeCount;
     private SqlClient admin;
     private List<Long> projects;
+    private BooleanSupplier declines = () -> false;
 
     SpreadSqlCluster(World world, int stores) {
         super(world, settings(stores + 1), PlantedBug.NONE);
         this.storeCount = stores;
-        runSqlFragments(UnaryOperator.identity());
+        runSqlFragments(program -> (view, request, stopWhen) -> declines.getAsBoolean()
+                ? null
+                : program.run(view, request, stopWhen));
+    }
+
+    /** Makes the stores decline each fragment for which a condition holds, so that the client's node runs it. */
+    void declineFragments(BooleanSupplier condition) {
+        declines = condition;
     }
 
     private static Settings settings(int nodes) {
