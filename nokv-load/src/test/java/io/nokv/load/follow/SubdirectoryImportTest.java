@@ -134,7 +134,8 @@ class SubdirectoryImportTest {
             "ln project/team/old-g project/team/a",
             "mkdir project/team/d; for i in $(seq 300); do ln other/f project/team/d/$i; done"})
     void aNewHardLinkSharesTheEntryOfItsFile(String script) {
-        tree.shell("echo f > other/f; echo g > other/g; ln -s f other/s; touch project/team/old; ln other/g project/team/old-g");
+        tree.shell(
+                "echo f > other/f; echo g > other/g; ln -s f other/s; touch project/team/old; ln other/g project/team/old-g");
         tree.runImport();
         tree.label("other/f", "f");
         long labelled = tree.stat("other/f").inode();
@@ -142,13 +143,15 @@ class SubdirectoryImportTest {
         refresh(TEAM);
 
         Map<Long, Long> entriesByFile = new HashMap<>();
-        for (String line : tree.shell("find project/team other ! -type d -printf '%p %i %n %s %m\\n'").split("\n", -1)) {
+        for (String line : tree.shell("find project/team other ! -type d -printf '%p %i %n %s %m\\n'").split("\n",
+                -1)) {
             if (!line.isEmpty()) {
                 String path = line.substring(0, line.indexOf(' '));
                 Attributes stored = tree.stat(path);
                 assertEquals(line, path + " " + stored.facts().inode() + " " + stored.linkCount() + " " + stored.size()
                         + " " + Integer.toOctalString(stored.mode()));
-                assertEquals(entriesByFile.computeIfAbsent(stored.facts().inode(), _ -> stored.inode()), stored.inode());
+                assertEquals(entriesByFile.computeIfAbsent(stored.facts().inode(), _ -> stored.inode()),
+                        stored.inode());
                 assertFalse(stored.facts().isUnconfirmed(), path);
             }
         }

@@ -84,7 +84,8 @@ public final class BlobRestore {
         try (OpenStore store = new OpenStore(OpenStore.forwarded(mount.store(), mount.owner(), s3), s3)) {
             boolean isLost = store.isAbsentDirectory();
             mount.index().forEach(part -> BlobTasks.run(archive.readIndex(part), CHECK_THREADS,
-                    blob -> !isLost && isIntact(archive, store, blob), (_, isIntact) -> missing[0] += isIntact ? 0 : 1));
+                    blob -> !isLost && isIntact(archive, store, blob),
+                    (_, isIntact) -> missing[0] += isIntact ? 0 : 1));
         } catch (NokvException e) {
             warnings.add("cannot check the blobs of mount " + mount.mount() + ": " + e.getMessage());
         }

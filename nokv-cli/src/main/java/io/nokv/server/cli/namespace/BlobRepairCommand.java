@@ -21,7 +21,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code nokv blobs repair}. */
-@Command(name = "repair", description = {"Replaces the missing and damaged blobs of a mount from a backup or from local files.",
+@Command(name = "repair", description = {
+        "Replaces the missing and damaged blobs of a mount from a backup or from local files.",
         "It reads all blobs that the mount needs, with direct access to the store, and takes intact copies from the backups that include blobs. The "
                 + "server can keep running. Exits with 1 if it finds no copy of a needed blob."}, footer = {"",
                         "Example: nokv blobs repair /backup/nokv --mount datasets",

@@ -245,7 +245,8 @@ public final class BlobsCommand implements Runnable {
                     + problems
                     + (problems > limit ? " (" + limit + " listed)" : "");
             if (hasLostBlobs) {
-                errors.println("note: nokv blobs repair replaces missing and damaged blobs from a backup, or with --from-files from local files");
+                errors.println(
+                        "note: nokv blobs repair replaces missing and damaged blobs from a backup, or with --from-files from local files");
             }
             return table;
         }

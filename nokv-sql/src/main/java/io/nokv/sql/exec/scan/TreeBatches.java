@@ -154,7 +154,8 @@ public final class TreeBatches implements BatchCursor {
         ScannedTree tree = ScannedTree.of(slice.view(), slice.extents().getFirst().mount());
         return new TreeBatches(x, tree,
                 selectsEntries
-                        ? new Plan(plan.reader, plan.conditions, plan.onPaths, SelectedEntries.encoder(plan.reader), null)
+                        ? new Plan(plan.reader, plan.conditions, plan.onPaths, SelectedEntries.encoder(plan.reader),
+                                null)
                         : plan,
                 new FilteredBlocks(x, tree, plan,
                         fields -> tree.view().scanBlocks(tree.mount(), EntryRange.ALL, fields)));
