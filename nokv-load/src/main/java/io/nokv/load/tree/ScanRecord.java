@@ -135,9 +135,12 @@ public final class ScanRecord {
         begin(identity);
         lastScanMillis = before.stream().filter(source -> source.number() == requireNonNull(owners).own())
                 .mapToLong(source -> source.coverage().startedAtMillis()).max().orElse(0);
-        hasNewAddress = before.stream().anyMatch(source -> source.number() == requireNonNull(owners).own()
+        // A user who sees only this subdirectory receives the enclosing source as its row, with a hidden address.
+        List<Import> replaceable = before.stream()
+                .filter(source -> enclosing() == null || source.number() != requireNonNull(owners).own()).toList();
+        hasNewAddress = replaceable.stream().anyMatch(source -> source.number() == requireNonNull(owners).own()
                 && source.directory() == top && !place(source.address()).equals(place(settings.address)));
-        return before.stream()
+        return replaceable.stream()
                 .filter(source -> settings.options.delete() && source.directory() == top
                         && (settings.options.mirrors() || source.number() == requireNonNull(owners).own())
                         && !place(source.address()).equals(place(settings.address))

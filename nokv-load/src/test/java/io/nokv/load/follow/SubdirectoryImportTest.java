@@ -205,6 +205,13 @@ class SubdirectoryImportTest {
     }
 
     @Test
+    void aUserOfTheSubdirectoryGetsNoWarningOfAReplacedSource() {
+        tree.runImport();
+        importAsUserOfTeam();
+        assertEquals(List.of(), refresh(TEAM).warnings());
+    }
+
+    @Test
     void exclusionsThatAreTooLargeToStoreStillApply() {
         tree.shell("mkdir other/0");
         tree.excluded = IntStream.range(0, ScanExclusions.MAX_BYTES / 10).mapToObj(i -> Exclusion.ofPath("other/" + i))
