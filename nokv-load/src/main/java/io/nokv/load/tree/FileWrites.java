@@ -16,11 +16,14 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A task that writes the files of some segments, whose directories exist or are created with them. Tasks have disjoint names, so they run concurrently. */
 final class FileWrites implements Runnable {
     private static final int PAGE = 1_000;
+    private static final Pattern SHA256 = Pattern.compile("(?:" + Content.SHA256_PREFIX + ")?(\\p{XDigit}{64})");
 
     /** An entry whose name exists already. */
     private record Match(Directory directory, PathEntry entry, Entry stored) {}
@@ -206,6 +209,12 @@ final class FileWrites implements Runnable {
             context.source().blocked(entry, ProtectedEntries.blocked(entry));
             return;
         }
+        if (content != null && size == stored.size() && !keepSha256(entry, content)) {
+            context.source().blocked(entry, "skipped \"" + entry.shownPath()
+                    + "\", because the bytes that NoKV stores at that path have another SHA-256;"
+                    + " write the file again, or remove it in NoKV");
+            return;
+        }
         if (content != null) {
             if (entry.content != null && entry.content.kind() == Content.Kind.NONE && size == stored.size()
                     && !entry.has(EntryField.MTIME)) {
@@ -251,6 +260,25 @@ final class FileWrites implements Runnable {
             return;
         }
         context.counters().updated.increment();
+    }
+
+    /**
+     * Keeps the recorded SHA-256 of stored bytes, by which pushes and repairs identify those bytes.
+     *
+     * @return false if the entry has another SHA-256, and no content that replaces the bytes
+     */
+    private static boolean keepSha256(PathEntry entry, Content stored) {
+        Content listed = entry.content;
+        if (listed == null || listed.kind() != Content.Kind.NONE || !ProtectedEntries.hasBytes(stored)
+                || !stored.checksum().startsWith(Content.SHA256_PREFIX)) {
+            return true;
+        }
+        Matcher hash = SHA256.matcher(listed.checksum());
+        if (!hash.matches()) {
+            return true;
+        }
+        entry.content = listed.withChecksum(stored.checksum());
+        return stored.checksum().equalsIgnoreCase(Content.SHA256_PREFIX + hash.group(1));
     }
 
     /** Returns whether an update would drop bytes that NoKV stores, without bringing others. */

@@ -316,6 +316,27 @@ final class IncludedBlobsTest {
     }
 
     @Test
+    void aLoadedListOfHashesKeepsTheChecksumThatARepairNeeds() throws IOException, NoSuchAlgorithmException {
+        String other = content(1).replace('1', 'x');
+        project.ok("snapshot retire /ds v1 --force");
+        Files.delete(blobsIn("project").getFirst());
+
+        Files.writeString(project.file("other"), other);
+        Files.writeString(project.file("other.csv"), "path,checksum\nf,sha256:" + sha256(other) + "\n");
+        project.ok("load ./other.csv --path /ds --sync --rejects ./rejects.csv");
+        project.fails(1, "no intact copy of 1 blobs", "blobs repair --from-files ./other");
+        assertContains("another SHA-256", Files.readString(project.file("rejects.csv")));
+
+        Files.writeString(project.file("SHA256SUMS"), sha256(content(1)) + "  f\n");
+        project.ok("load ./SHA256SUMS --path /ds --sync");
+        project.ok("blobs repair --from-files ./folder");
+    }
+
+    private static String sha256(String text) throws NoSuchAlgorithmException {
+        return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
+    }
+
+    @Test
     void readsChecksAndBackupsAgreeOnWhatIsIntact() throws IOException {
         project.ok("backup ./../backups");
         Path blob = blobsIn("project").getFirst();
