@@ -100,6 +100,23 @@ class VersionTest(MountCase):
                     self.assertWarns(UserWarning, self.download, version)
                     self.assertEqual({name: data for name, data in {**self.files(version), **mine}.items() if data}, self.local_files())
 
+    def test_a_download_loses_no_change_that_is_made_while_it_fetches(self):
+        v2 = self.v1.publish_edits({"a": b"second", "b": b"new", "d/small": None})
+        for name in ("a", "b", "d/small", "d/large"):
+            with self.subTest(name):
+                self.download(self.v1, force=True)
+                expected = {**self.files(v2 if name == "d/large" else self.v1), name: b"my own edit"}
+
+                def edit(phase, done, total):
+                    if phase == "downloading":
+                        self.edit({name: b"my own edit"})
+
+                if name == "d/large":
+                    self.download(v2, progress=edit)
+                else:
+                    self.assertIn(f": {name};", str(self.assertReason("CONDITION_FAILED", self.download, v2, progress=edit)))
+                self.assertEqual(expected, self.local_files())
+
     def test_a_conflict_is_found_without_recorded_digests(self):
         versions = []
         for data in (b"one", b"two"):

@@ -148,6 +148,10 @@ def fill_digests(tree: Tree, paths: Iterable[str], read: Callable[[str], Iterabl
         in_parallel(fill, unknown)
 
 
+def _stamp(status: os.stat_result) -> tuple[int, ...]:
+    return status.st_ino, status.st_size, status.st_mtime_ns, status.st_ctime_ns
+
+
 class Folder:
     """A local folder, or only its entry `only`. It skips ignored paths, special files, repositories and NoKV's own files."""
 
@@ -157,6 +161,7 @@ class Folder:
         self.items: Tree = {}
         self.skipped: set[str] = set()
         self.only = only
+        self._stamps: dict[str, tuple[int, ...]] = {}
         self._rules = IgnoreRules(top)
         pending = [""] if os.path.lexists(top) else []
         while pending:
@@ -175,6 +180,7 @@ class Folder:
         mode = status.st_mode & 0o777
         if self._ignores(path, stat.S_ISDIR(status.st_mode)):
             return None
+        self._stamps[path] = _stamp(status)
         if stat.S_ISDIR(status.st_mode):
             return Item("d", mode=mode)
         if stat.S_ISLNK(status.st_mode):
@@ -202,6 +208,21 @@ class Folder:
         """Returns the directories that only hold skipped entries, and that no known tree has. A download cannot remove them."""
         holders = {above for path in self.skipped for above in ancestors(path) if all(above not in tree for tree in known)}
         return holders - {above for path in self.items.keys() - holders for above in ancestors(path)}
+
+    def changed_since_listing(self, paths: Iterable[str]) -> list[str]:
+        """Returns those of some paths that were created, written or deleted after the listing. It ignores the listed directories."""
+        directories = {"", *(path for path, item in self.items.items() if item.kind == "d")}
+        # A file system that ignores case also finds a listed entry under another name.
+        listed = set(self._stamps.values())
+
+        def is_changed(path: str) -> bool:
+            try:
+                stamp = _stamp(os.lstat(self.top / path))
+            except (FileNotFoundError, NotADirectoryError):
+                return path in self.items
+            return stamp != self._stamps[path] if path in self.items else stamp not in listed
+
+        return [path for path in paths if path not in directories and path.rpartition("/")[0] in directories and is_changed(path)]
 
     def fill_digests(self, progress: ProgressLike) -> None:
         fill_digests(self.items, list(self.items), lambda path: read_local(self.top / path), progress)

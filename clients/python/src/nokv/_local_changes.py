@@ -26,6 +26,13 @@ def require_none(folder: Folder, base: Tree, version: Tree) -> None:
                               "download or pull, move them away, or discard them with force=True")
 
 
+def require_current(folder: Folder, wanted: Tree) -> None:
+    """Fails if a path that a download is about to write or delete has changed after the folder was listed."""
+    if changed := folder.changed_since_listing(_changes(folder.items, wanted)):
+        raise ConditionFailed("CONDITION_FAILED", f"these paths in {folder.path} changed during the download: {_folders.sample(changed)}; "
+                              "stop their writer, and download again")
+
+
 def merge(folder: Folder, base: Tree, version: Tree, is_resumed: bool) -> Changes:
     """Returns the changes of a folder since `base` that `version` lacks. Raises `ConditionFailed` if they conflict with its changes.
 

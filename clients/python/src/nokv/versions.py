@@ -143,9 +143,14 @@ class Version:
             deleted = {name for name, item in kept.items() if item is None}
             received = _without(folder.visible(self._listed()), set(kept))
             wanted = {**received, **{name: item for name, item in kept.items() if item is not None}}
+
+            def before_changes() -> None:
+                if not force:
+                    _local_changes.require_current(folder, wanted)
+                _bases.record_interrupted(folder, unreceived, 0 if base is None else self.snapshot.version)
+
             while True:
-                _download.mirror(folder, wanted, self._reader, files, progress,
-                                 lambda: _bases.record_interrupted(folder, unreceived, 0 if base is None else self.snapshot.version))
+                _download.mirror(folder, wanted, self._reader, files, progress, before_changes)
                 self._listed().update({name: wanted[name] for name in received})
                 if all(folder.items.get(name) == wanted.get(name) for name in folder.items.keys() | wanted.keys()
                        if name.rpartition("/")[2] == _ignore.FILE):
