@@ -7,6 +7,7 @@ import re
 import shutil
 import subprocess
 import unittest
+import warnings
 from unittest import mock
 
 import nokv
@@ -172,6 +173,27 @@ class VersionTest(MountCase):
         self.download(v3)
         self.assertEqual(b"emb", (self.folder / "e/emb.npy").read_bytes())
         self.assertEqual({**self.files(v3), "mine.npy": b"mine"}, self.files(v3.publish(self.folder)))
+
+    def test_a_file_that_was_ignored_does_not_revert_a_newer_one(self):
+        ignoring = self.v1.publish_edits({".nokvignore": b"d/\n"})
+        changed = ignoring.publish_edits({"d/small": b"newer"})
+        uncovering = changed.publish_edits({".nokvignore": None})
+        for version in (changed, uncovering):
+            with self.subTest("the user removes the rule" if version is changed else "the version removes the rule"):
+                shutil.rmtree(self.folder, ignore_errors=True)
+                self.download(self.v1)
+                self.download(ignoring)
+                if version is changed:
+                    (self.download(changed) / ".nokvignore").unlink()
+                else:
+                    with warnings.catch_warnings(record=True) as caught:
+                        warnings.simplefilter("always")
+                        self.download(uncovering)
+                self.assertIn(": d/small;", str(self.assertReason("CONDITION_FAILED", version.publish, self.folder)))
+                self.assertReason("CONDITION_FAILED", self.download, version)
+                (self.folder / "d/small").unlink()
+                self.assertEqual(self.files(uncovering), self.files(version.publish(self.folder)))
+        self.assertIn("changes of d/small;", " ".join(str(warning.message) for warning in caught))
 
     def test_a_path_that_was_never_downloaded_is_not_deleted(self):
         (self.local / ".nokvignore").write_text("d/\n")

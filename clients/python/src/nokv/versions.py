@@ -143,6 +143,7 @@ class Version:
             deleted = {name for name, item in kept.items() if item is None}
             received = _without(folder.visible(self._listed()), set(kept))
             wanted = {**received, **{name: item for name, item in kept.items() if item is not None}}
+            withheld: set[str] = set()
 
             def before_changes() -> None:
                 if not force:
@@ -157,16 +158,24 @@ class Version:
                     break
                 # The version has brought other rules. The local files that these rules uncover stay as local changes.
                 folder = self._folder(path)
+                withheld |= self._differing(folder, folder.items.keys() - wanted.keys(), progress)
                 received = {name: item for name, item in folder.visible(self._listed()).items() if name not in folder.items
                             and deleted.isdisjoint((name, *_folders.ancestors(name)))
                             and all(folder.items.get(above, Item("d")).kind == "d" for above in _folders.ancestors(name))}
                 wanted = {**folder.items, **received}
-            _bases.record_skipped(folder, self._listed().keys() - wanted.keys() - deleted)
+            _bases.record_skipped(folder, (self._listed().keys() - wanted.keys() - deleted) | withheld)
             _bases.record(folder, self.snapshot.version, self._identity())
-        if kept:
-            warnings.warn(f"{folder.path} differs from {self.label}, because the download has kept local changes of {_folders.sample(kept)}; "
+        if differing := kept.keys() | withheld:
+            warnings.warn(f"{folder.path} differs from {self.label}, because the download has kept local changes of {_folders.sample(differing)}; "
                           "force=True discards them", stacklevel=2)
         return pathlib.Path(path)
+
+    def _differing(self, folder: Folder, paths: set[str], progress: ProgressLike) -> set[str]:
+        """Returns those of a folder's paths that have another state in this version. It omits the paths that this version lacks."""
+        shared = paths & self._listed().keys()
+        _folders.fill_digests(folder.items, shared, lambda name: _folders.read_local(folder.top / name), progress)
+        stored = self._hashed(progress, {name: folder.items[name] for name in shared})
+        return {name for name in shared if folder.items[name] != stored[name]}
 
     def _identity(self) -> str:
         return _bases.identity(self.client.mount_info(cached=True), self.dataset)
@@ -202,7 +211,7 @@ class Version:
         It writes the file `pointer` afterwards. It raises `ConditionFailed` if the live directory has changes that no label holds, or
         if `pointer` names a version that is neither this one nor an ancestor of it.
         Unless `replace` is set, it also does so if the path was downloaded or pulled from another version, was pulled in part, has no
-        entries, or has a pointer but was never downloaded or pulled.
+        entries, has a pointer but was never downloaded or pulled, or would overwrite an entry that was ignored in its download.
         """
         folder = self._folder(path)
         if not os.path.exists(path):
@@ -212,6 +221,9 @@ class Version:
                                                       "first, publish it as a child of its own version, or publish it as it is with replace=True")
         folder.fill_digests(progress)
         parent = self._hashed(progress, folder.items)
+        if not replace and (stale := self._differing(folder, _bases.unreceived(folder, set(folder.items)), progress)):
+            raise ConditionFailed("CONDITION_FAILED", f"{folder.path} would overwrite entries of {self.label} that it has not received, because "
+                                  f"they were ignored: {_folders.sample(stale)}; move your copies away, and download {self.label} first")
         tree = _without(folder.items, folder.leftovers(parent))
         visible = _without(folder.visible(parent), set() if replace else _bases.skipped(folder, parent))
         for skipped in parent.keys() - visible.keys():
