@@ -21,6 +21,7 @@ final class ComposedTree extends FileTree {
         super(main.items);
         this.main = main;
         this.topMode = main.topMode;
+        this.isOneFile = main.isOneFile;
         this.blocks = main.blocks;
     }
 

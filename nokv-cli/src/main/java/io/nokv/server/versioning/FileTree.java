@@ -30,6 +30,8 @@ public abstract class FileTree {
     final Set<String> mountPoints = new TreeSet<>();
     /** The permissions for a copy of the top directory. */
     int topMode = 0755;
+    /** Whether the tree is one tracked file, so that the user does not publish the top directory itself. */
+    boolean isOneFile;
     /** Receives the block digests of the large files that are read. */
     BlockDigests blocks = BlockDigests.NONE;
     private final AtomicBoolean hasReportedAcl = new AtomicBoolean();

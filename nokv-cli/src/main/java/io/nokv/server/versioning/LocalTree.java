@@ -120,6 +120,7 @@ public final class LocalTree extends FileTree {
     private LocalTree(Path top, boolean skipsGit, @Nullable String onlyName, IgnoreRules outerRules) {
         super(new TreeMap<>());
         this.onlyName = onlyName;
+        this.isOneFile = onlyName != null;
         this.outerRules = outerRules;
         this.rules = outerRules.copy();
         this.top = top;

@@ -141,7 +141,7 @@ final class Publication {
         Set<String> entries = Stream.concat(plan.writes.stream(), newDirectories)
                 .filter(path -> Creator.isPrivateMode(plan.folder.item(path).mode()))
                 .collect(Collectors.toCollection(TreeSet::new));
-        if (plan.stored.directory == 0 && Creator.isPrivateMode(plan.folder.topMode)) {
+        if (plan.stored.directory == 0 && !plan.folder.isOneFile && Creator.isPrivateMode(plan.folder.topMode)) {
             entries.add(".");
         }
         if (!entries.isEmpty() && namespace.mount(dataset.mount()).has(MountOption.PRIVATE_FILES)) {

@@ -96,6 +96,18 @@ class TrackedPathsTest {
     }
 
     @Test
+    void aTrackedFileWarnsOnlyOfItsOwnPrivateMode() throws IOException {
+        write(repo.directory(), "models/open.pt", "open");
+        write(repo.directory(), "models/closed.pt", "closed");
+        Files.setAttribute(repo.file("models"), "unix:mode", 0700);
+        Files.setAttribute(repo.file("models/open.pt"), "unix:mode", 0644);
+        Files.setAttribute(repo.file("models/closed.pt"), "unix:mode", 0600);
+        String notices = repo.ok("track models/open.pt").err();
+        assertFalse(notices.contains("private mode"), notices);
+        assertContains("despite their private mode: closed.pt;", repo.ok("track models/closed.pt").err());
+    }
+
+    @Test
     void aPullKeepsDeletionsUntilTheUserUndoesThem() throws IOException {
         write(data, "bad.png", "bad");
         write(data, "part-a", "rows");
