@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.BackupHold;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.BlobMove;
@@ -44,16 +43,13 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FailedAttempts;
 import io.nokv.fsmeta.api.FileLock;
-import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.FormatStatus;
 import io.nokv.fsmeta.api.HistoryMark;
-import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.JournalConsumer;
 import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.JournalInfo;
 import io.nokv.fsmeta.api.JournalQuery;
-import io.nokv.fsmeta.api.KeptAttributes;
 import io.nokv.fsmeta.api.LockResult;
 import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.MergeConflict;
@@ -84,18 +80,10 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.RetainedBytes;
 import io.nokv.fsmeta.api.RollbackResult;
 import io.nokv.fsmeta.api.Rows;
-import io.nokv.fsmeta.api.ScanExclusions;
-import io.nokv.fsmeta.api.ScanStatus;
-import io.nokv.fsmeta.api.ScanStep;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotRetention;
 import io.nokv.fsmeta.api.SnapshotSchedule;
-import io.nokv.fsmeta.api.Source;
-import io.nokv.fsmeta.api.SourceChange;
-import io.nokv.fsmeta.api.SourceHealth;
-import io.nokv.fsmeta.api.SourceScans;
-import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.StoredView;
 import io.nokv.fsmeta.api.SubtreeAuthority;
@@ -151,12 +139,12 @@ final class RpcScenarios {
     /** The results for an RPC that makes two calls of the namespace. The scenario names the last. */
     interface Answers extends Function<RecordingNamespace.Call, Object> {}
 
-    private static Scenario scenario(Rpc<?, ?> rpc, RecordingNamespace.Call expected, Object answer,
+    static Scenario scenario(Rpc<?, ?> rpc, RecordingNamespace.Call expected, Object answer,
             Function<NamespaceClient, Object> question) {
         return new Scenario(rpc.name(), expected, answer, answer, (client, _, _) -> question.apply(client));
     }
 
-    private static RecordingNamespace.Call call(String method, Object... arguments) {
+    static RecordingNamespace.Call call(String method, Object... arguments) {
         return new RecordingNamespace.Call(method, Arrays.asList(arguments));
     }
 
@@ -414,56 +402,7 @@ final class RpcScenarios {
                 c -> c.changeAuthority(MOUNT, ROOT, SubtreeAuthority.Action.HAND_OVER, "b", 7)));
         all.add(scenario(Rpc.LIST_AUTHORITIES, call("authorities", MOUNT), List.of(authority),
                 c -> c.authorities(MOUNT)));
-        Source source = new Source(ROOT, "s3://b/", "sqs", "f", true, 1, 2, "p", new Source.Requests(5, 4, 3),
-                new Source.Lease(6, 7, "memo"))
-                .withScans(new SourceScans(2, 1, List.of(new SourceScans.Subtree(5, "a/é", true, false)),
-                        new SourceScans.Progress(1, 2, 3, "é")));
-        for (SourceChange change : List.of(new SourceChange.Claim("s3://b/", "sqs", "f", 3_000),
-                new SourceChange.Report(6, -1, 2, 3, "p", "memo", true, SourceHealth.UNKNOWN, source.scans().progress(),
-                        List.of(5L)),
-                new SourceChange.Request(true),
-                new SourceChange.Drop())) {
-            all.add(scenario(Rpc.CHANGE_SOURCE, call("sources.change", MOUNT, ROOT, change), source,
-                    c -> c.sources().change(MOUNT, ROOT, change)));
-        }
-        all.add(scenario(Rpc.LIST_SOURCES, call("sources.list", MOUNT, 9L), List.of(source),
-                c -> c.sources().list(MOUNT, 9)));
-        List<Sources.Identity> identities = List.of(new Sources.Identity(-7, 8));
-        Entry mapped = new Entry(ROOT, FileName.of("f"),
-                new Attributes(9, FileType.FILE, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, null));
-        all.add(scenario(Rpc.FIND_IDENTITIES, call("sources.find", MOUNT, ROOT, identities),
-                List.of(List.of(new Sources.Match("é/f", mapped, true))),
-                c -> c.sources().find(MOUNT, ROOT, identities)));
-        Import.Coverage coverage = new Import.Coverage(1, 2, -1, 3, List.of("a/é"), 5, 4,
-                SourceHealth.AccessTimes.NOT_MAINTAINED);
-        all.add(scenario(Rpc.LIST_IMPORTS, call("sources.imports", MOUNT, 9L),
-                List.of(new Import(3, ROOT, "s3://b/", Import.Kind.LOAD, 7, coverage)),
-                c -> c.sources().imports(MOUNT, 9)));
-        KeptAttributes.Id kept = new KeptAttributes.Id(-7, 8, 9);
-        List<XattrName> labels = List.of(XattrName.of("user.a"));
-        ScanExclusions exclusions = new ScanExclusions(List.of(new ScanExclusions.Rule("é", "/é/*.tmp")), true);
-        for (ScanStep step : List.of(
-                new ScanStep.Begin("file:///a/", Import.Kind.FOLLOWER, identities.getFirst(), true, false, true,
-                        exclusions),
-                new ScanStep.Finish(3, coverage), new ScanStep.Release(List.of(kept), List.of()),
-                new ScanStep.Keep(List.of(new ScanStep.Departure("é", 9, KeptAttributes.Fate.SEPARATED, labels, 1, 2)),
-                        labels, true),
-                new ScanStep.SuspendGrants(ROOT), new ScanStep.SettleGrants())) {
-            all.add(scenario(Rpc.RECORD_SCAN, call("sources.scan", MOUNT, ROOT, step),
-                    new ScanStatus(new ScanStatus.Owners(1, 4, Set.of(2L), Set.of(3L),
-                            new ScanStatus.Enclosing(6, "é", exclusions)),
-                            List.of(new ScanStatus.Awaited(identities.getFirst(), 5)),
-                            List.of(kept), List.of("/a"), List.of("/b")),
-                    c -> c.sources().scan(MOUNT, ROOT, step)));
-        }
-        KeptAttributes.Query matching = new KeptAttributes.Query(ROOT, KeptAttributes.Selection.MATCHES, List.of(-7L),
-                "é", 9);
-        all.add(scenario(Rpc.LIST_KEPT_ATTRIBUTES, call("sources.kept", MOUNT, matching),
-                new KeptAttributes.Page(List.of(
-                        new KeptAttributes(kept, KeptAttributes.Fate.REMOVED, "/f", "é", mapped.attributes(), 1, 2, 3,
-                                List.of(new Xattr(labels.getFirst(), new byte[]{1})), List.of(ROOT))),
-                        "é"),
-                c -> c.sources().kept(MOUNT, matching)));
+        all.addAll(SourceScenarios.all());
         all.add(scenario(Rpc.GET_MOUNT, call("mount", MOUNT), mount, c -> c.mount(MOUNT)));
         BlobTransfers.Range carried = new BlobTransfers.Range(3, 4, new Extent(5, 2, new BlobId(6, 7), 8, 99));
         all.add(new Scenario("ReadBlobs", call("mount", MOUNT + List.of(carried)), mount, "[0, 1, 2]", (c, _, _) -> {

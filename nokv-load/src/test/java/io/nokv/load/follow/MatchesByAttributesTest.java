@@ -16,6 +16,7 @@ import io.nokv.load.list.ListReader;
 import io.nokv.load.list.PathList;
 import io.nokv.load.tree.LoadCounters;
 import io.nokv.load.tree.LoadOptions;
+import io.nokv.testing.Tier;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -140,6 +142,7 @@ class MatchesByAttributesTest {
 
     @ParameterizedTest
     @CsvSource({"true, /team, ''", "false, /team, ''", "true, /, team", "false, /, team"})
+    @Tag(Tier.SYSTEM)
     void aLoadOfASubdirectoryGivesNoGrantToAnotherDirectory(boolean wasImported, String target, String top) {
         Map<String, String> format = Map.of("printf", "%P,%y,%U,%T@,%i\\n");
         tree.shell("mkdir -p team/part; touch -d @7 team team/part");
@@ -164,6 +167,7 @@ class MatchesByAttributesTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void theTopOfAnotherListInsideTheTargetKeepsItsGrant() {
         Map<String, String> format = Map.of("printf", "%P,%y,%U,%T@,%i\\n");
         tree.runImport();

@@ -19,6 +19,7 @@ import io.nokv.load.directory.Exclusion;
 import io.nokv.load.directory.ImportReport;
 import io.nokv.load.directory.LocalMirror.Watching;
 import io.nokv.load.tree.ScanRecord;
+import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -32,12 +33,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An import of a subdirectory of a source stores what a scan of the whole source would store there. */
+@Tag(Tier.SYSTEM)
 class SubdirectoryImportTest {
     private static final String TEAM = "project/team";
     private static final Set<Exclusion> RULES = Set.of(Exclusion.ofPattern("*.{tmp,bak}"),
