@@ -94,7 +94,7 @@ public record Fragment(StatementFragments statement, int number, long digest, Sc
      * @param filters whether {@code step} may leave out most rows
      */
     public Fragment then(Operator input, Operator step, String description, boolean isBlocking, boolean filters) {
-        List<MeasuredOperator> below = input instanceof MeasuredOperator counted
+        List<MeasuredOperator> below = input.reportedByRegions() instanceof MeasuredOperator counted
                 ? Stream.concat(measured.stream(), Stream.of(counted)).toList()
                 : measured;
         return statement.add(next -> new Fragment(statement, next, digest(digest, description), scan, step, below,

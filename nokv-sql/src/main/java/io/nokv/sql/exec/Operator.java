@@ -31,4 +31,9 @@ public interface Operator {
     default Fragment fragment() {
         return null;
     }
+
+    /** Returns the operator whose counts a region reports for this one. It differs from this operator if this one only chooses between plans. */
+    default Operator reportedByRegions() {
+        return this;
+    }
 }

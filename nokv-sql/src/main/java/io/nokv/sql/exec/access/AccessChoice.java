@@ -71,6 +71,15 @@ public final class AccessChoice implements StreamingOperator {
         return scanned == null ? null : scanned.fragment();
     }
 
+    /** Returns the scanning plan only for a tree. The results of the scans that format 8 has must not gain counts. */
+    @Override
+    public Operator reportedByRegions() {
+        Fragment fragment = fragment();
+        return fragment != null && fragment.scan() instanceof TreeScan
+                ? Objects.requireNonNull(scanned()).reportedByRegions()
+                : this;
+    }
+
     /** Returns the plan that scans, and may therefore run in the regions, or null. */
     private @Nullable Operator scanned() {
         return switch (candidate) {

@@ -69,6 +69,7 @@ final class SpreadScansTest {
             ada = cluster.connect(cluster.gateway(), "ada");
             leadersCacheTheirRegionsBeforeTheFirstQuery();
             explainAnalyzeCountsTheCachedRowsOfOtherNodes();
+            explainAnalyzeCountsTheMatchesOfOtherNodes();
             fragmentsReturnTheRowsOfTheFallbackInItsOrder();
             regionsFindThePathsOfAWalk();
             aParameterMayBeAPrefixOrAnotherPattern();
@@ -117,6 +118,16 @@ final class SpreadScansTest {
                 .toList();
         assertFalse(plans.getFirst().contains(" cached="), plans::getFirst);
         assertTrue(plans.getLast().contains(" cached="), plans::getLast);
+    }
+
+    private void explainAnalyzeCountsTheMatchesOfOtherNodes() {
+        for (SqlClient client : List.of(admin, ada)) {
+            for (String condition : List.of("size > 700", "path LIKE '%/needle'")) {
+                String count = "SELECT count(*) FROM nokv.files WHERE " + condition;
+                String plan = cluster.run(client, "EXPLAIN ANALYZE " + count).toString();
+                assertTrue(plan.contains("access[scan] (rows=" + value(client, count) + " "), plan);
+            }
+        }
     }
 
     /** Format 8 has none of the new calls, so its results come from fetched rows. One directory and one index are divided between regions. */
