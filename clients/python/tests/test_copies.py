@@ -11,7 +11,7 @@ from unittest import mock
 
 import fsspec
 
-from nokv import Content, _patterns, _url_servers, _writing
+from nokv import Content, Storage, _patterns, _url_servers, _writing
 from support import CLIENT, SERVERS, FileSystemCase, MountCase
 
 
@@ -193,9 +193,14 @@ class CopiesBetweenMountsTest(MountCase):
             self.assertEqual(modes, {name: (got / name).stat().st_mode & 0o777 for name in modes})
         self.fs.put_file(source / "key", self.root + "/key.gz", compression="gzip")
         self.fs.put_file(source / "key", self.root + "/put0/one")
-        self.fs.put_file(source / "key", f"/default{self.top}/key")
+        shared = CLIENT.with_mount(self.client.mount + "-shared")
+        shared.create_mount()
+        shared.set_option("private_files", False)
+        (self.local / "shared").mkdir()
+        shared.set_storage(Storage(str(self.local / "shared")))
+        self.fs.put_file(source / "key", f"/{shared.mount}/key")
         self.assertEqual([0o600, 0o644, 0o644],
-                         [self.fs.info(path)["mode"] for path in (self.root + "/key.gz", self.root + "/put0/one", f"/default{self.top}/key")])
+                         [self.fs.info(path)["mode"] for path in (self.root + "/key.gz", self.root + "/put0/one", f"/{shared.mount}/key")])
 
     def test_a_small_file_is_part_of_the_transaction(self):
         self.fs.pipe_file(f"/default{self.top}/small", b"1")

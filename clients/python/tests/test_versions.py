@@ -257,6 +257,7 @@ class VersionTest(MountCase):
         self.assertReason("SNAPSHOT_NOT_FOUND", Version.of_pointer, pointer, self.client)
 
     def test_a_download_names_an_unreadable_entry(self):
+        self.client.set_option("private_files", False)  # With this option, a chmod cannot make a published entry private.
         client = nokv.Client(SERVERS, identity=nokv.Identity(7, 7), **OPTIONS).with_mount(self.client.mount)
         self.addCleanup(client.close)
         for index, path in enumerate(["d/small", "d"]):
