@@ -41,15 +41,17 @@ public record WalkBounds(List<ColumnRange> paths, @Nullable Expr glob, List<Colu
     }
 
     /** Returns the pattern, or null if there is none. */
-    public @Nullable PathGlob pattern(Frame frame) {
+    public @Nullable PathGlob pattern(@Nullable Frame frame) {
         return glob != null && glob.eval(null, frame) instanceof String text ? new PathGlob(text) : null;
     }
 
     /**
      * Returns the path, with a final slash, of the directory whose tree the walk reads down to {@link #maxDepth}. Returns null if the bounds let the
      * walk skip other parts of that tree, so that a scan could cost much more.
+     *
+     * @param frame null if the bounds are constant
      */
-    public @Nullable String wholeDirectory(Frame frame) {
+    public @Nullable String wholeDirectory(@Nullable Frame frame) {
         if (!mayBeWholeDirectory()) {
             return null;
         }

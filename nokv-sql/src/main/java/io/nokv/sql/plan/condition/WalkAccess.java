@@ -1,9 +1,12 @@
 package io.nokv.sql.plan.condition;
 
+import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.exec.bounds.WalkBounds;
 import io.nokv.sql.expr.Expr;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.calcite.rex.RexCall;
+import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +43,18 @@ public record WalkAccess(WalkBounds bounds, List<RexNode> used) {
     public boolean isNarrow() {
         return bounds.glob() != null || bounds.parent() != null || bounds.paths().stream().anyMatch(range -> range
                 .spans().stream().allMatch(span -> span.prefix() || (span.low() != null && span.high() != null)));
+    }
+
+    /** Returns whether the walk of some conditions can read the whole tree of a directory. It evaluates the bounds if they are constant. */
+    public static boolean mayReadWholeDirectory(TableConditions conditions, WalkBounds bounds) {
+        boolean areConstant = conditions.on(conditions.column("path")).stream().allMatch(Restriction::isConstant)
+                && conditions.facts(Fact.Glob.class).stream().allMatch(glob -> glob.condition() instanceof RexCall call
+                        && call.getOperands().getLast() instanceof RexLiteral);
+        try {
+            return areConstant ? bounds.wholeDirectory(null) != null : bounds.mayBeWholeDirectory();
+        } catch (SqlFailure _) {
+            return false; // The walk reports the invalid pattern when it runs.
+        }
     }
 
     /**

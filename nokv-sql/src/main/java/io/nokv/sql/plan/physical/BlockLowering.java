@@ -19,6 +19,7 @@ import io.nokv.sql.plan.condition.KeyAccessBuilder;
 import io.nokv.sql.plan.condition.Portability;
 import io.nokv.sql.plan.condition.Restriction;
 import io.nokv.sql.plan.condition.TableConditions;
+import io.nokv.sql.plan.condition.WalkAccess;
 import io.nokv.sql.plan.rel.ExprText;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -108,7 +109,7 @@ final class BlockLowering {
         int[] read = RelOptUtil.InputFinder.bits(rest, null).toArray();
         boolean isOfPathsAndEntries = Arrays.stream(read).mapToObj(i -> table.get(i).name())
                 .allMatch(name -> name.equals("path") || name.equals("depth") || BlockConditions.isOfEntry(name));
-        return isOfPathsAndEntries && bounds.mayBeWholeDirectory()
+        return isOfPathsAndEntries && WalkAccess.mayReadWholeDirectory(conditions, bounds)
                 && Portability.neededSubQueries(conditions.all()) != null
                         ? new PathConditions(bounds, split.early, new BlockReader(table, read),
                                 LeafShape.conjunction(rest, read), null)
