@@ -236,7 +236,8 @@ final class Inodes {
     /** Records that this mount has removed a name of an inode. */
     void unlinked(long inode, boolean inodeRemoved) {
         Node node = find(inode);
-        if (!inodeRemoved && (node == null || !node.isOpen())) {
+        // The server reports only that the last name is gone. Any mount, including this one, may still have to close the file.
+        if (inodeRemoved && (node == null || !node.known().isDirectory())) {
             quotaRetries.expectRelease();
         }
         if (node != null) {

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 /**
  * The retries of changes that exceed a quota just after a removal. Another mount's {@link DelayedCloses} may hold the removed file until the event reaches
- * it, or at most for their delay. Thread-safe.
+ * it, or at most for their delay. This mount holds the file until the kernel has released its last handle. Thread-safe.
  */
 final class QuotaRetries {
     private static final long WINDOW_NANOS = DelayedCloses.DELAY_NANOS * 3 / 2;
@@ -16,7 +16,7 @@ final class QuotaRetries {
 
     private volatile long deadlineNanos = System.nanoTime();
 
-    /** Records that a file has outlived a name that this mount has removed. */
+    /** Records that this mount has removed the last name of a file, which may still be open. */
     void expectRelease() {
         deadlineNanos = System.nanoTime() + WINDOW_NANOS;
     }

@@ -15,7 +15,6 @@ import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
-import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.RetryPolicy;
 import io.nokv.gateway.GatewayMetrics;
@@ -123,9 +122,7 @@ class FencedMountTest {
         try (MountedNamespace namespace = new MountedNamespace(scratch, TestServer::standalone)) {
             Namespace client = namespace.client;
             Namespace fenced = ObservedClient.of(client, (method, arguments) -> {
-                if (method.equals("transact")
-                        && ((List<?>) arguments[0]).stream().anyMatch(Mutation.WriteContent.class::isInstance)
-                        && fences.getAndDecrement() > 0) {
+                if (ObservedClient.isWrite(method, arguments) && fences.getAndDecrement() > 0) {
                     MountBlobs.forEachPage(client, MOUNT, page -> MountBlobs.abortUploads(client, MOUNT, page));
                 }
             });

@@ -31,6 +31,12 @@ final class ObservedClient {
         }));
     }
 
+    /** Returns whether a call commits the bytes of a file. */
+    static boolean isWrite(String method, Object[] arguments) {
+        return method.equals("transact")
+                && ((List<?>) arguments[0]).stream().anyMatch(Mutation.WriteContent.class::isInstance);
+    }
+
     /** Returns whether a call is a batch of {@link DelayedCloses}. */
     static boolean isClose(String method, Object[] arguments) {
         return method.equals("transact") && ((List<?>) arguments[0]).getLast() instanceof MayFail(Mutation.Close _);

@@ -31,7 +31,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -253,6 +255,33 @@ class SmallFilesTest {
                 Files.readAllBytes(scratch.resolve("reader/checkpoint"));
                 Files.delete(checkpoint);
             }
+        } finally {
+            client.setQuota(MOUNT, root, 0, 0);
+        }
+    }
+
+    /** The kernel releases a handle after {@code close} has returned, so the mount can see the removal and the next commit first. */
+    @Test
+    void aLateReleaseHoldsNoQuota() throws Exception {
+        long root = QuotaScope.ofUser(0);
+        Path mounted = scratch.resolve("late");
+        AtomicInteger commits = new AtomicInteger();
+        try (TestMount _ = TestMount.on(mounted, ObservedClient.of(client, (method, arguments) -> {
+            if (ObservedClient.isWrite(method, arguments)) {
+                commits.incrementAndGet();
+            }
+        }), null)) {
+            client.setQuota(MOUNT, root, 1_500_000, 0);
+            Path checkpoint = Files.write(mounted.resolve("checkpoint"), new byte[1_000_000]);
+            FutureTask<Path> next = new FutureTask<>(() -> Files.write(checkpoint, new byte[1_000_000]));
+            try (Descriptor _ = Descriptor.open(checkpoint, Descriptor.READ_WRITE)) {
+                Files.delete(checkpoint);
+                commits.set(0);
+                Thread.ofPlatform().start(next);
+                Await.until("the mount repeats the rejected commit", () -> commits.get() > 1 || next.isDone());
+            }
+            assertEquals(1_000_000, Files.size(next.get()));
+            Files.delete(checkpoint);
         } finally {
             client.setQuota(MOUNT, root, 0, 0);
         }
