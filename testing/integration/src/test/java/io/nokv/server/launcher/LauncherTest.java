@@ -234,6 +234,7 @@ class LauncherTest {
         assertEquals(0, new ProcessBuilder("mkfifo", proceed.toString()).start().waitFor());
         script(jdk("jdk-25", "25.0.1").resolve("bin/java"), """
                 for word; do case $word in -XX:AOTCacheOutput=*) cat %s >"${word#*=}"; exit ;; esac; done
+                case "$*" in *JvmOptions*) echo -Xmx7m; exit ;; esac
                 printf '%%s\\n' "$@"
                 """.formatted(proceed));
         Path state = Files.createDirectory(tree.resolve(".nokv-build"));
@@ -245,6 +246,9 @@ class LauncherTest {
         String option = Await.value("a start with the cache",
                 () -> cacheOptions(started(Map.of("NOKV_AOT", ""), "stats")), found -> !found.isEmpty()).getFirst();
         assertEquals("classes", Files.readString(Path.of(option.substring(option.indexOf('=') + 1))));
+        assertEquals(List.of(option), cacheOptions(started(Map.of("NOKV_AOT", ""), "server")));
+        assertEquals(List.of(), cacheOptions(started(Map.of("NOKV_AOT", ""), "server", "--memory", "512M")),
+                "a memory limit has no room for the cache");
 
         Path texts = Files.createDirectories(tree.resolve("build-tools/help"));
         Files.createFile(texts.resolve("nokv.txt"));
