@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.nokv</groupId>
   <artifactId>nokv-parent</artifactId>
-  <version>0.9.0</version>
+  <version>0.10.0</version>
   <packaging>pom</packaging>
   <name>NoKV</name>
   <description>A namespace metadata database: transactional, versioned, queried with SQL over JDBC, driven through gRPC.</description>

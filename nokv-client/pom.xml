@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.nokv</groupId>
     <artifactId>nokv-parent</artifactId>
-    <version>0.9.0</version>
+    <version>0.10.0</version>
   </parent>
   <artifactId>nokv-client</artifactId>
   <description>The namespace API and its gRPC client, without the server.</description>

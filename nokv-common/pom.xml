@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.nokv</groupId>
     <artifactId>nokv-parent</artifactId>
-    <version>0.9.0</version>
+    <version>0.10.0</version>
   </parent>
   <artifactId>nokv-common</artifactId>
   <description>The codecs, error codes and password hashing that the server shares with its Java clients.</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.nokv</groupId>
     <artifactId>nokv-parent</artifactId>
-    <version>0.9.0</version>
+    <version>0.10.0</version>
   </parent>
   <artifactId>nokv-gateways</artifactId>
   <description>The S3 gateway and the FUSE file system. The tests that need a server are in testing/gateways.</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.nokv</groupId>
     <artifactId>nokv-parent</artifactId>
-    <version>0.9.0</version>
+    <version>0.10.0</version>
   </parent>
   <artifactId>nokv-hadoop</artifactId>
   <description>Hadoop's file system for nokv:// URLs, and Spark's catalog.</description>

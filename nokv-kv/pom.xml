@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.nokv</groupId>
     <artifactId>nokv-parent</artifactId>
-    <version>0.9.0</version>
+    <version>0.10.0</version>
   </parent>
   <artifactId>nokv-kv</artifactId>
   <description>MVCC and Percolator transactions over regions.</description>

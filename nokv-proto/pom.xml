@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.nokv</groupId>
     <artifactId>nokv-parent</artifactId>
-    <version>0.9.0</version>
+    <version>0.10.0</version>
   </parent>
   <artifactId>nokv-proto</artifactId>
   <description>The gRPC wire definitions and the code generated from them; no hand-written code, so lint is off here only.</description>

@@ -56,7 +56,7 @@ import org.apache.calcite.avatica.UnregisteredDriver;
  */
 public final class NokvDriver extends UnregisteredDriver {
     static final String NAME = "NoKV JDBC Driver";
-    static final String VERSION = "0.9.0";
+    static final String VERSION = "0.10.0";
     static final int MAJOR = 0;
     static final int MINOR = 9;
 
