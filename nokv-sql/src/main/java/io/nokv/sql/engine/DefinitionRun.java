@@ -188,10 +188,13 @@ final class DefinitionRun {
 
     /** Returns the relations of all users, with the transaction's changes. */
     MountRelations allRelations(String mount) {
-        return new MountRelations(mount,
-                context.rules().isPostgresMode() || context.engine.unrestricted().isPostgresMode()
-                        ? SearchPath.PUBLIC_FIRST
-                        : SearchPath.SHARED,
+        return allRelations(mount, context.rules().isPostgresMode() || context.engine.unrestricted().isPostgresMode()
+                ? SearchPath.PUBLIC_FIRST
+                : SearchPath.SHARED);
+    }
+
+    MountRelations allRelations(String mount, SearchPath path) {
+        return new MountRelations(mount, path,
                 txn().tables(mount).forConstraints(),
                 name -> txn().storedViews().forDependencies(mount).find(mount, name));
     }

@@ -206,6 +206,25 @@ public final class NokvSqlEngine implements SqlEngine {
         };
     }
 
+    /**
+     * Migrates a database that an earlier release has run without PostgreSQL mode, and then writes the marker of the
+     * mode. It does nothing if the marker exists, can be repeated after a crash, and writes only rows that release
+     * 0.9.0 understands.
+     *
+     * @param dialect the dialect of the views, defaults and checks that have recorded none
+     */
+    public void migrate(Dialect dialect) {
+        if (namespace.isPostgresMode()) {
+            return;
+        }
+        for (Mount mount : namespace.mounts()) {
+            try (Session session = Session.open(this, new SessionOptions(mount.name(), ""))) {
+                ((SessionExecutor) session.executor()).migrate(mount, dialect);
+            }
+        }
+        namespace.enablePostgresMode();
+    }
+
     /** Returns the program that runs the fragments of other nodes' statements on this node. */
     public RegionScans.Program fragmentRunner() {
         return new FragmentRunner((text, relations) -> planForFragment(text, relations).fragments(), ports, memory);

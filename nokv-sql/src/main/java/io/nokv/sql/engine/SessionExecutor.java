@@ -4,6 +4,7 @@ import io.nokv.base.port.StatementScope;
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Principals;
@@ -43,6 +44,7 @@ import io.nokv.sql.pgcatalog.AssignedSequences;
 import io.nokv.sql.pgcatalog.JdbcCatalog;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.temp.TempSchema;
+import io.nokv.sql.type.Dialect;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -419,6 +421,10 @@ final class SessionExecutor implements SqlExecutor {
                 ? plans.run(prepared.query(), List.of(parameters), query -> bind(parameters, query.plan()),
                         query -> definitions.create(table, query, bind(parameters, query.plan())))
                 : definitions.apply(prepared.statement());
+    }
+
+    void migrate(Mount mount, Dialect dialect) {
+        command(0, 0, run -> new DefinitionMigration(context, run, dialect).apply(mount));
     }
 
     private Definitions definitions(long statementId, long timeoutMillis) {
