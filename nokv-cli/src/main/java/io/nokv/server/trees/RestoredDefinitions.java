@@ -1,6 +1,5 @@
 package io.nokv.server.trees;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.MountRestore;
@@ -71,11 +70,6 @@ final class RestoredDefinitions {
         return (abilities.orElse(0) & bit) != 0;
     }
 
-    private boolean targetHasPartialIndexes() {
-        return target.namespace.capabilities().contains(Capability.FINALIZED_UPGRADES)
-                && target.namespace.storageFormat().active() >= FormatFeature.PARTIAL_INDEXES.format();
-    }
-
     private boolean mayChangeMode() {
         return abilities.isEmpty() || targetHas(MountRestore.Describe.POSTGRES_MODE) != wasPostgresMode;
     }
@@ -83,11 +77,6 @@ final class RestoredDefinitions {
     /** Returns a table as the target must store it. Fails if it would have another meaning there. */
     StoredTable adapted(StoredTable stored) {
         TableDefinition table = DefinitionCodec.decode(source.name(), stored);
-        if (table.hasPartialIndex() && !targetHasPartialIndexes()) {
-            throw new NamespaceException(Reason.UNSUPPORTED, "nothing was restored, because table " + table.name()
-                    + " has a partial index, which requires storage format "
-                    + FormatFeature.PARTIAL_INDEXES.format() + "; finalize the target's upgrade with nokv upgrade");
-        }
         checkRegexes("table " + table.name(), Stream.concat(table.fields().stream().map(field -> field.initial()),
                 table.checks().stream().map(TableDefinition.Check::expression)));
         if (!mayChangeMode() && dialect == null) {

@@ -3,7 +3,6 @@ package io.nokv.server.versioning;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.base.error.WarningCode;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.FileType;
@@ -191,14 +190,6 @@ final class AttributeMerge {
                 edits.add(PatchEdit.setMode(path, mode));
             }
         });
-        if (edits.stream().anyMatch(edit -> edit.kind().isOfAttributes())
-                && dataset.namespace().storageFormat().active() < FormatFeature.ATTRIBUTE_EDITS.format()) {
-            warnOfLoss();
-            // Without its ACL, the mode of an entry could let more users in.
-            edits.removeIf(edit -> edit.kind().isOfAttributes()
-                    || Objects.requireNonNull(merged.get(edit.path())).xattrs.keySet().stream()
-                            .anyMatch(XattrName::isAcl));
-        }
         return edits;
     }
 }

@@ -13,7 +13,6 @@ public final class DirectoryFormat implements FormatGate {
     private final boolean isNode;
     private final FairMutex writing;
     private volatile int format;
-    private volatile Runnable afterRaise = () -> {};
 
     /** Reads the mark. The caller must have the engine open, which keeps other processes out. A gateway has no mark. */
     public DirectoryFormat(Ports ports, boolean isNode) {
@@ -30,11 +29,6 @@ public final class DirectoryFormat implements FormatGate {
         return format;
     }
 
-    /** Sets the action that converts the directory's other files once a newer mark is durable. */
-    public void afterRaise(Runnable conversion) {
-        afterRaise = conversion;
-    }
-
     /** Raises the mark durably. Ignores a format that is not newer. */
     void raise(int wanted) {
         writing.acquire();
@@ -42,7 +36,6 @@ public final class DirectoryFormat implements FormatGate {
             if (wanted > format) {
                 new FormatMark(wanted, isNode).write(directory);
                 format = wanted;
-                afterRaise.run();
             }
         } finally {
             writing.release();

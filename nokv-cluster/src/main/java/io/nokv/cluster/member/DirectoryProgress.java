@@ -3,8 +3,6 @@ package io.nokv.cluster.member;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
-import io.nokv.base.format.FormatGate;
 import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Ports;
 import io.nokv.base.vfs.VfsIo;
@@ -57,7 +55,6 @@ public final class DirectoryProgress {
     private final Ports ports;
     private final String directory;
     private final Supplier<String> clusterId;
-    private final FormatGate format;
     private final long restoredNode;
     private final long run;
     private final long start;
@@ -69,13 +66,11 @@ public final class DirectoryProgress {
     private long savedNanos;
 
     /** Reads the stored marks. Those of another cluster id are void, because a recovery replaces the engines. */
-    DirectoryProgress(NodeIdentity identity, Supplier<String> clusterId, FormatGate format, Engine engine,
-            Ports ports) {
+    DirectoryProgress(NodeIdentity identity, Supplier<String> clusterId, Engine engine, Ports ports) {
         this.engine = engine;
         this.ports = ports;
         this.directory = identity.directory();
         this.clusterId = clusterId;
-        this.format = format;
         long recorded = RestoreFile.read(ports.vfs(), directory);
         this.restoredNode = RestoreFile.restoredNode(directory, recorded);
         this.lacksRestoreFile = recorded != restoredNode;
@@ -145,13 +140,12 @@ public final class DirectoryProgress {
 
     /**
      * Stores changed marks, at most every few seconds unless the node is closing or has met a restored peer. A failure
-     * only loses marks. Once the upgrade is finalized, it also records the restores that only the ids have shown.
+     * only loses marks. It also records the restores that only the ids of format 8 have shown.
      */
     void save(boolean isClosing) {
         saving.acquire();
         try {
-            boolean recordsRestores = format.isActive(FormatFeature.RESTORED_NODES);
-            if (recordsRestores && lacksRestoreFile) {
+            if (lacksRestoreFile) {
                 RestoreFile.write(ports.vfs(), directory, restoredNode);
                 lacksRestoreFile = false;
             }
@@ -159,9 +153,6 @@ public final class DirectoryProgress {
             boolean isUrgent = isClosing || seen.entrySet().stream()
                     .anyMatch(peer -> peer.getValue().restoredNode != 0 && !saved.containsKey(peer.getKey()));
             Map<String, Mark> marks = new TreeMap<>(seen);
-            if (!recordsRestores) {
-                marks.replaceAll((_, mark) -> mark.withRestoredNode(0));
-            }
             if ((isUrgent || now - savedNanos >= SAVE_NANOS) && !saved.equals(marks)) {
                 savedNanos = now;
                 StringBuilder text = new StringBuilder();

@@ -39,9 +39,6 @@ public final class FormatActivation {
     private static final System.Logger LOG = System.getLogger(FormatActivation.class.getName());
     private static final byte[] KEY = {'f'};
     private static final long RETRY_NANOS = 1_000_000_000L;
-    /** Release 0.8.0 sends this call in place of {@link #ACTIVATE} for format 4, which is always active. */
-    private static final Call<Boolean, String> ACTIVATE_4 = new Call<>(92, "activate format 4", Codec.BOOLEAN,
-            Codec.TEXT);
     /** The response is empty if the format in the request is active, and otherwise says why it is not. */
     private static final Call<Long, String> ACTIVATE = new Call<>(93, "activate format", Codec.LONG, Codec.TEXT);
 
@@ -78,7 +75,6 @@ public final class FormatActivation {
         this.isolated = isolated;
         this.ports = ports;
         this.recording = new FairMutex(ports.scheduler());
-        var _ = router.endpoint(ACTIVATE_4, (_, _, _) -> "");
         this.activation = router.endpoint(ACTIVATE, (region, _, format) -> activate(region, Math.toIntExact(format)));
         this.finalization = router.endpoint(FINALIZE,
                 (region, _, format) -> decide(led(region), Math.toIntExact(format)));

@@ -73,7 +73,7 @@ public final class Membership implements StoreAddresses, AutoCloseable {
         this.onRefused = onRefused;
         this.follower = follower;
         this.format = new DirectoryFormat(ports, true);
-        this.progress = new DirectoryProgress(identity, this::clusterId, format, engine, ports);
+        this.progress = new DirectoryProgress(identity, this::clusterId, engine, ports);
         this.fence = new ClusterFence(this::clusterId, progress, format, ports, onRefused);
         this.storing = new FairMutex(ports.scheduler());
     }
@@ -174,10 +174,9 @@ public final class Membership implements StoreAddresses, AutoCloseable {
         return Releases.PROTOCOL;
     }
 
-    /** The previous release states no protocol, so it is required only once the mark excludes that release. */
     @Override
     public int requiredNodeProtocol() {
-        return format.marked() > StorageFormat.OLDEST ? format.marked() : 0;
+        return format.marked();
     }
 
     /** Returns every address that this node knows for a member, its own included. */

@@ -20,8 +20,10 @@ public final class Releases {
     public static boolean isOutdated(NodeStatus node) {
         // A gateway has no directory, and a new node gets its format when it enters a cluster.
         boolean hasData = !Member.isGatewayId(node.id()) && !node.clusterId().isEmpty();
+        // A migration by the previous release ends in a format that this release cannot run.
+        boolean isMigrating = node.isMigrating() && node.protocol() >= PROTOCOL;
         return node.protocol() < StorageFormat.OLDEST
-                || (hasData && !node.isMigrating() && node.format() < StorageFormat.OLDEST);
+                || (hasData && !isMigrating && node.format() < StorageFormat.OLDEST);
     }
 
     /** Returns the message for an {@linkplain #isOutdated outdated} node, with both ways to upgrade its cluster. */

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsIo;
 import java.util.HexFormat;
@@ -26,14 +25,10 @@ public final class RestoreFile {
 
     private RestoreFile() {}
 
-    /** Gives a restored directory of this storage format a new identity, and records the restore. */
-    public static void writeWithIdentity(Vfs files, int format, long random, long node, String cluster,
-            Map<Long, String> members) {
-        boolean hasFile = format >= FormatFeature.RESTORED_NODES.format();
-        String directory = (hasFile ? "" : node + "-") + HexFormat.of().toHexDigits(random);
-        if (hasFile) {
-            write(files, directory, node);
-        }
+    /** Gives a restored directory a new identity, and records the restore. */
+    public static void writeWithIdentity(Vfs files, long random, long node, String cluster, Map<Long, String> members) {
+        String directory = HexFormat.of().toHexDigits(random);
+        write(files, directory, node);
         NodeIdentity.restored(directory, node, cluster, members).write(files);
     }
 

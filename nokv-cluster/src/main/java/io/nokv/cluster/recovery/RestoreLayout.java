@@ -62,9 +62,9 @@ public record RestoreLayout(BackupReader backup, SortedMap<Long, String> members
         }
     }
 
-    /** Writes the identity of {@code node}, with a new id, into its data directory of this storage format. */
-    public void writeIdentity(long node, int format, Entropy entropy, Vfs files) {
-        RestoreFile.writeWithIdentity(files, format, entropy.nextLong(), node, cluster, members);
+    /** Writes the identity of {@code node}, with a new id, into its data directory. */
+    public void writeIdentity(long node, Entropy entropy, Vfs files) {
+        RestoreFile.writeWithIdentity(files, entropy.nextLong(), node, cluster, members);
     }
 
     /** Divides the rows into regions of equal size, after the root, and deals their replicas to the nodes in turn. */

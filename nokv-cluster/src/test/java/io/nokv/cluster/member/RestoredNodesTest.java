@@ -19,13 +19,12 @@ import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.vfs.MemVfs;
 import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes recognize separate restores of one backup in formats 8 and 9, and across the finalization. */
+/** Nodes recognize separate restores of one backup, also if a restore of format 8 has written their directories. */
 class RestoredNodesTest {
     private static final String CLUSTER = "cluster";
 
@@ -48,14 +47,19 @@ class RestoredNodesTest {
 
         Node(long id, int restoredFormat) {
             opened.register(engine);
-            RestoreFile.writeWithIdentity(files, restoredFormat, ++restores, id, CLUSTER, Map.of(1L, "a:1", 2L, "b:1"));
+            Map<Long, String> members = Map.of(1L, "a:1", 2L, "b:1");
+            if (restoredFormat == 8) {
+                NodeIdentity.restored(id + "-" + ++restores, id, CLUSTER, members).write(files);
+            } else {
+                RestoreFile.writeWithIdentity(files, ++restores, id, CLUSTER, members);
+            }
             new FormatMark(restoredFormat, true).write(files);
             restart();
         }
 
         void restart() {
             format = new DirectoryFormat(ports, true);
-            progress = new DirectoryProgress(NodeIdentity.read(files), () -> CLUSTER, format, engine, ports);
+            progress = new DirectoryProgress(NodeIdentity.read(files), () -> CLUSTER, engine, ports);
         }
 
         String directory() {
@@ -63,19 +67,8 @@ class RestoredNodesTest {
         }
 
         NodeStatus status() {
-            return status(progress.marks());
-        }
-
-        /** Returns the status as release 0.8.0 reports it. */
-        NodeStatus earlierStatus() {
-            Map<String, DirectoryProgress.Mark> marks = new TreeMap<>(progress.marks());
-            marks.replaceAll((_, mark) -> new DirectoryProgress.Mark(mark.run(), mark.start(), mark.durable(), 0));
-            return status(marks);
-        }
-
-        private NodeStatus status(Map<String, DirectoryProgress.Mark> marks) {
             return new NodeStatus(NodeIdentity.read(files).node(), 9, format.marked(), CLUSTER, directory(), 0, "",
-                    marks, null);
+                    progress.marks(), null);
         }
 
         void meet(NodeStatus peer) {
@@ -105,33 +98,20 @@ class RestoredNodesTest {
         assertSeparate(second, new Node(1, format));
 
         assertEquals(format == 8, first.directory().startsWith("1-"));
-        assertEquals(format == 9, second.files.exists(RestoreFile.FILE));
-        assertEquals(format == 8 ? 5 : 6, second.text(NodeFiles.PEERS).split(" ", -1).length);
+        assertTrue(second.files.exists(RestoreFile.FILE));
+        assertEquals(6, second.text(NodeFiles.PEERS).split(" ", -1).length);
     }
 
     @Test
-    void theNodesOfThePreviousReleaseAreRecognizedByTheirIds() {
+    void theMigrationRecordsTheRestoresThatOnlyTheIdsShow() {
         Node second = new Node(2, 8);
-        second.meet(new Node(1, 8).earlierStatus());
-        Node again = new Node(1, 8);
-        assertTrue(second.progress.isOfAnotherRestore(again.earlierStatus()));
-        assertTrue(again.progress.isOfAnotherRestore(second.earlierStatus()));
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theFinalizationRecordsTheRestores(boolean isKilledAfterTheMark) {
-        Node second = new Node(2, 8);
-        second.meet(new Node(1, 8).status());
+        String peer = CLUSTER + " " + new Node(1, 8).directory() + " 1 0 0\n";
+        VfsIo.replace(second.files, "", NodeFiles.PEERS, peer.getBytes(UTF_8));
         byte[] identity = VfsIo.readAll(second.files, NodeIdentity.FILE);
-        second.format.finalizeUpgrade();
-        if (isKilledAfterTheMark) {
-            second.restart();
-        }
-        assertSeparate(second, new Node(1, 8));
+        second.restart();
+        assertSeparate(second, new Node(1, 9));
         second.progress.save(true);
         second.restart();
-
         assertEquals(2, RestoreFile.read(second.files, second.directory()));
         assertEquals("1", second.text(NodeFiles.PEERS).split(" ", -1)[5]);
         assertArrayEquals(identity, VfsIo.readAll(second.files, NodeIdentity.FILE));

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param announced the topics that the commit changes
  * @param required topics that must not have changed, each with the version after which a change rejects the commit
- * @param footprint a summary of the writes, which the {@link FootprintCheck} must admit; null for none. Nodes of storage format 8 cannot read it
+ * @param footprint a summary of the writes, which the {@link FootprintCheck} must admit; null for none
  */
 @SuppressWarnings("ArrayRecordComponent") // Footprints are never compared.
 public record Topics(List<Long> announced, Map<Long, Timestamp> required, byte @Nullable [] footprint) {

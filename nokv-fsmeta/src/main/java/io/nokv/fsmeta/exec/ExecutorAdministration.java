@@ -78,7 +78,6 @@ interface ExecutorAdministration extends ExecutorCalls {
     default FormatStatus finalizeUpgrade() {
         return gate().change(() -> {
             parts().runner.finalizeUpgrade();
-            parts().migration.convert();
             return new FormatStatus(parts().runner.activeFormat(), StorageFormat.NEWEST);
         });
     }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class FragmentCalls {
-    /** The sources of {@link TreeFragments} and {@link RowFragments}. Lower numbers are those of {@link TableFragments}, which format 8 has too. */
+    /** The sources of {@link TreeFragments} and {@link RowFragments}. Lower numbers are those of {@link TableFragments}. */
     static final int TREE = 4;
     static final int ROWS = 5;
     /** A transaction with more uncommitted data reads the rows itself, because each call would carry all of it. */
@@ -50,8 +50,9 @@ final class FragmentCalls {
     /** Returns null if this node stores all of {@code spans}, or if the regions cannot run the scan. */
     static @Nullable FragmentCalls of(NamespaceReads reads, int source, List<Span> spans) {
         RemoteReads.Fragments remote = reads.view.regions();
-        byte[] writes = remote != null && (source < TREE || remote.runsAllKinds())
-                && reads.view.remote().isRemote(spans) ? reads.view.uncommitted(MAX_WRITE_BYTES) : null;
+        byte[] writes = remote != null && reads.view.remote().isRemote(spans)
+                ? reads.view.uncommitted(MAX_WRITE_BYTES)
+                : null;
         return remote == null || writes == null ? null : new FragmentCalls(reads, remote, source, writes);
     }
 

@@ -150,7 +150,7 @@ public final class NamespaceExecutor
         parts.changeSets.blobFence.findBlobsWith(test);
     }
 
-    /** Converts the rows that an interrupted finalization of an upgrade has left. Idempotent. */
+    /** Converts the rows that an earlier format has left. Idempotent. */
     public void completeUpgrade() {
         gate.call(() -> {
             parts.migration.convert();

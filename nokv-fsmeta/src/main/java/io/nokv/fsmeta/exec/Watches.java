@@ -1,7 +1,6 @@
 package io.nokv.fsmeta.exec;
 
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Namespace.Watch;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -56,9 +55,6 @@ final class Watches {
     }
 
     Watch ofSubtree(String mount, long directory, long cursor, boolean reportsLabels) {
-        if (reportsLabels) {
-            runner.require(FormatFeature.LABEL_EVENTS);
-        }
         return new Identified(mount, reportsLabels,
                 feed.ofSubtree(mountNumber(mount, directory, cursor), directory, new Below(runner, mounts, mount),
                         cursor));

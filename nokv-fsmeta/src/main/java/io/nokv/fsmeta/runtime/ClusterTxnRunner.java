@@ -174,12 +174,10 @@ public final class ClusterTxnRunner extends KvTxnRunner implements Peers {
     @Override
     public void requestWarming(Span span) {
         RemoteReads.Fragments regions = Objects.requireNonNull(latest().regions());
-        if (regions.runsAllKinds()) {
-            try (RemoteReads.Results results = regions.fragments(WARMING_KIND, span, Bytes.EMPTY)) {
-                RemoteReads.Result result = results.next(kv::requireOpen);
-                while (result != null) {
-                    result = results.next(kv::requireOpen);
-                }
+        try (RemoteReads.Results results = regions.fragments(WARMING_KIND, span, Bytes.EMPTY)) {
+            RemoteReads.Result result = results.next(kv::requireOpen);
+            while (result != null) {
+                result = results.next(kv::requireOpen);
             }
         }
     }

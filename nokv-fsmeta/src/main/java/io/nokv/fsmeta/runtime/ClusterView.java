@@ -90,11 +90,6 @@ final class ClusterView extends PrefetchingView implements RemoteReads.Fragments
     }
 
     @Override
-    public boolean runsAllKinds() {
-        return kv.fragments().hasBatches();
-    }
-
-    @Override
     public @Nullable Span regionAround(byte[] key) {
         Route route = kv.route(key);
         return route == null ? null : spanOfRegion(route.region().range());

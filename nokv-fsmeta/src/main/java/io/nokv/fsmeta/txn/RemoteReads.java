@@ -50,9 +50,6 @@ public interface RemoteReads {
         /** Runs the handler of another {@code kind} of fragment on all of {@code span}, eagerly and without uncommitted writes. */
         Results fragments(int kind, Span span, byte[] request);
 
-        /** Returns whether all nodes run the fragments of trees and tables. */
-        boolean runsAllKinds();
-
         /** Returns the keys of the region that has {@code key}, by the cached routes, or null if none is cached. */
         @Nullable
         Span regionAround(byte[] key);

@@ -5,7 +5,6 @@ import static io.nokv.fsmeta.exec.NamespaceUnderTest.ROOT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.refusal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.nokv.fsmeta.access.AccessControl;
@@ -31,9 +30,6 @@ import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
-import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.history.SnapshotRecord;
-import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.testing.RunSeed;
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
@@ -332,24 +328,6 @@ class ChildVersionsTest {
         merge(ofLive, "v2");
         assertEquals(Map.of("exp", "exp"), tree("v2"));
         assertNull(label("v2").fixed().parents());
-    }
-
-    @Test
-    void patchesHaveTheirParentsBeforeFormat9() {
-        open(NamespaceUnderTest.open(ports -> new ForwardingTxnRunner(TestStore.KV.open(ports)) {
-            @Override
-            public String pendingUpgrade(int format) {
-                return format < 9 ? null : "the upgrade is not finalized";
-            }
-        }));
-        publish("exp", "v1", false, file("exp", "exp"));
-        publish("v2", "v1", false, PatchEdit.remove("a"));
-        assertEquals(Map.of("b", "two"), tree("v2"));
-        assertParent("v1", "v2");
-        assertFalse(SnapshotRecord.decode(fs.runner.latest().get(Keys.snapshot(1, ds, label("v2").readVersion())))
-                .storesParents());
-        assertEquals(Reason.UNSUPPORTED, refusal(() -> stage("v3", "v2", false, tag("b", "x"))));
-        assertEquals(Reason.UNSUPPORTED, refusal(() -> fs.namespace().watchSubtreeWithLabels(MOUNT, ds, 0)));
     }
 
     @ParameterizedTest

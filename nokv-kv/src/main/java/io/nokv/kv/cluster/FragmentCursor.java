@@ -37,8 +37,6 @@ public final class FragmentCursor implements AutoCloseable {
     private static final int MAX_LAZY_TASKS = 16;
     /** A region with fewer bytes of results indicates a selective search. */
     private static final long SELECTIVE_BYTES = 16 << 10;
-    /** The limit on the calls in flight to a node while each call has only one region. */
-    private static final int MAX_SINGLE_CALLS = 4;
     /** Only the region that the reader waits for continues while all unread results exceed this size. */
     private static final long BUFFER_BYTES = 16 << 20;
     private static final long TICK_NANOS = 20_000_000L;
@@ -86,7 +84,6 @@ public final class FragmentCursor implements AutoCloseable {
     private final Regions regions;
     private final RegionFragments fragments;
     private final Fragment fragment;
-    private final boolean sharesCalls;
     private List<KeyRange> unassigned;
     private boolean readsAhead;
     // The monitor guards the fields below.
@@ -101,7 +98,6 @@ public final class FragmentCursor implements AutoCloseable {
         this.regions = regions;
         this.fragments = fragments;
         this.fragment = fragment;
-        this.sharesCalls = fragments.hasBatches();
         this.unassigned = fragment.ranges().stream().filter(range -> !range.isEmpty()).toList();
         this.maxTasks = fragment.eager() ? MAX_TASKS : 1;
         this.readsAhead = fragment.eager();
@@ -229,21 +225,16 @@ public final class FragmentCursor implements AutoCloseable {
             return;
         }
         long node = readsReplica(route) ? REPLICAS : route.leader();
-        if (callsInFlight.getOrDefault(node, 0) >= (sharesCalls ? 1 : MAX_SINGLE_CALLS)) {
+        if (callsInFlight.getOrDefault(node, 0) > 0) {
             return;
         }
         task.running = true;
-        if (sharesCalls) {
-            byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(new Attempt(task, route, wanted));
-        } else {
-            callsInFlight.merge(node, 1, Integer::sum);
-            calls.add(() -> callAlone(node, task, wanted));
-        }
+        byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(new Attempt(task, route, wanted));
     }
 
     /** Leaders share the work evenly, and each region is then cached once. A fragment that may return most rows is cheaper at a local replica. */
     private boolean readsReplica(Route route) {
-        return !(sharesCalls && fragment.eager()) && fragments.hasReplica(route);
+        return !fragment.eager() && fragments.hasReplica(route);
     }
 
     private void execute(Runnable call) {

@@ -1,7 +1,6 @@
 package io.nokv.kv.cluster;
 
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.format.FormatGate;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.FairMutex;
@@ -161,8 +160,7 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         this.space = new ClusterSpace(engine.diskReserve(), rpc, routes, host, ports);
         this.spaceRecovery = new SpaceRecovery(engine, ports, this::needsSpace, this::collectGarbage);
         this.claims = new Claims(regions, rpc, host, counters);
-        this.kv = new ClusterKv(regions, timestamps, new RegionReads(regions, resolver, replicas, catchUp, counters,
-                () -> host.isActive(FormatFeature.NODE_BATCHES)),
+        this.kv = new ClusterKv(regions, timestamps, new RegionReads(regions, resolver, replicas, catchUp, counters),
                 catchUp, commits, staging.staging(),
                 log, filteredLog,
                 garbage, claims,

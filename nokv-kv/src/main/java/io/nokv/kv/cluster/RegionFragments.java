@@ -147,11 +147,6 @@ public final class RegionFragments {
         return false;
     }
 
-    /** Returns whether the regions of one node can share a call. */
-    public boolean hasBatches() {
-        return reads.hasNodeBatches();
-    }
-
     /** Makes this node's replicas of {@code range} readable at {@code at} with one round of calls, as far as their leaders respond at once. */
     public void prepareReplicas(KeyRange range, Timestamp at) {
         reads.prepareReplicas(range, at);

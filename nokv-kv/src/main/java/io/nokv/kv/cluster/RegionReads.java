@@ -22,7 +22,6 @@ import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.RegionDescriptor;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one region at a version: here if this node leads it or its replica has the version, else at the leader. Thread-safe. */
@@ -90,16 +89,14 @@ final class RegionReads {
     private final Replicas replicas;
     private final ReplicaCatchUp catchUp;
     private final KvCounters counters;
-    private final BooleanSupplier hasNodeBatches;
     private final ReplicaPositions positions;
     private final Router.Endpoint<Get, Got> get;
     private final Router.Endpoint<Scan, Page> scan;
     private final Router.Endpoint<Changed, List<byte[]>> changed;
 
     RegionReads(Regions regions, LockResolver resolver, Replicas replicas, ReplicaCatchUp catchUp,
-            KvCounters counters, BooleanSupplier hasNodeBatches) {
+            KvCounters counters) {
         this.regions = regions;
-        this.hasNodeBatches = hasNodeBatches;
         this.positions = new ReplicaPositions(regions, resolver, replicas, counters);
         this.resolver = resolver;
         this.replicas = replicas;
@@ -212,11 +209,6 @@ final class RegionReads {
         return replicas.has(route.region());
     }
 
-    /** Returns whether the regions of one node can share a call. */
-    boolean hasNodeBatches() {
-        return hasNodeBatches.getAsBoolean();
-    }
-
     /** Works like {@link #prepareReplicas(List, Timestamp)} for the first regions of a range, by the cached routes. */
     void prepareReplicas(KeyRange range, Timestamp at) {
         List<Route> routes = new ArrayList<>();
@@ -234,7 +226,7 @@ final class RegionReads {
 
     /** Makes this node's replicas of some regions readable at {@code at} in one round, if that saves a round trip. */
     void prepareReplicas(List<Route> routes, Timestamp at) {
-        List<Route> behind = routes.size() < 2 || !hasNodeBatches()
+        List<Route> behind = routes.size() < 2
                 ? List.of()
                 : routes.stream().filter(route -> route.leader() != 0 && !regions.router().isLocal(route)
                         && hasReplica(route) && replicaReader(route, at) == null

@@ -184,8 +184,7 @@ final class ActiveServers {
             Script read = new Script().beginInteractive(transactionName(id), options.idleMillis())
                     .discard(Writer.LOCK_ALL);
             List<Writer> found = read.query(Writer.ALL, Writer::parse);
-            List<Integer> format = read.query(new Query("SELECT format FROM nokv.store FOR UPDATE"),
-                    row -> row.getInt(1));
+            read.discard(new Query("SELECT 1 FROM nokv.store FOR UPDATE"));
             read.run(connection);
             List<Writer> behind = behind(found, seen);
             long unused = Math.max(Writer.newest(found), Writer.newest(seen)) + 1;
@@ -200,8 +199,7 @@ final class ActiveServers {
             // A slot that has only lost a read version has lost no number that a client could hold.
             if (behind.stream().anyMatch(survived -> survived.batch() < Writer.of(seen, survived.slot()).batch())) {
                 // The group is renamed below, so its servers record one loss only once.
-                write.add(new Query(
-                        StoreFact.LOST_COMMITS.insert(format.getFirst(), " FROM nokv.store WHERE leader = ?"), group));
+                write.add(new Query(StoreFact.LOST_COMMITS.insert(" FROM nokv.store WHERE leader = ?"), group));
             }
             write.add(new Query("UPDATE nokv.store SET leader = ?, until = " + Lease.until(options.leaseMillis())
                     + " WHERE leader = ?", GROUP_PREFIX + "after " + transactionName(id), group))

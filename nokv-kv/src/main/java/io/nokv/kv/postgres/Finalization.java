@@ -70,7 +70,7 @@ public final class Finalization {
                 throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "cannot finalize the upgrade: the server "
                         + earlier.getFirst() + " runs an earlier release; upgrade or stop it, and try again");
             }
-            StoreFact.convert(new Script()).add(new Query(Schema.ADMIT_ANY_FORMAT))
+            new Script().add(new Query(Schema.ADMIT_ANY_FORMAT))
                     .add(new Query("UPDATE nokv.servers SET format = " + StorageFormat.NEWEST))
                     .add(new Query(Schema.admitOnly(StorageFormat.NEWEST)))
                     .add(new Query("UPDATE nokv.store SET format = " + StorageFormat.NEWEST)).commit().run(connection);

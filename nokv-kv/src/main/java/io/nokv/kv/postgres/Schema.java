@@ -232,11 +232,9 @@ final class Schema {
                 int target = has(statement, "SELECT 1 FROM nokv.store WHERE token = 0") ? StorageFormat.NEWEST : FORMAT;
                 addMissing(statement);
                 create(statement, END_OF_LEASES);
+                StoreFact.convert(statement);
                 if (target == FORMAT && format < FIRST_UNMARKED_FORMAT) {
-                    statement.execute(StoreFact.MIGRATED.insert(target, ""));
-                }
-                if (target == StorageFormat.NEWEST) {
-                    statement.execute(StoreFact.TABLE);
+                    statement.execute(StoreFact.MIGRATED.insert(""));
                 }
                 statement.execute("UPDATE nokv.store SET format = " + target);
                 if (format < VERSIONED_FORMAT) {

@@ -1,14 +1,12 @@
 package io.nokv.kv.postgres;
 
-import io.nokv.base.format.FormatFeature;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
+import java.sql.Statement;
 
 /**
  * A fact about a PostgreSQL store, which holds while {@code nokv.facts} has its row. Format 8 lacks that table, and
- * stores the fact as a row of {@code nokv.claims} that never counts as unused. The finalization moves those rows while
- * it has the row of {@code nokv.store} locked, so a writer locks that row before it chooses the table.
+ * stores the fact as a row of {@code nokv.claims}.
  */
 enum StoreFact {
     /** The database has lost commits, and the namespace has not been marked as restored yet. */
@@ -17,8 +15,6 @@ enum StoreFact {
     MIGRATED("migrated", "old");
 
     static final String TABLE = "CREATE TABLE IF NOT EXISTS nokv.facts (name text PRIMARY KEY)";
-    private static final int FIRST_FORMAT = FormatFeature.STORE_FACTS.format();
-    private static final String ONCE = " ON CONFLICT DO NOTHING";
 
     private final String name;
     /** The key in {@code nokv.claims}, which is shorter than that of any counter. */
@@ -29,61 +25,34 @@ enum StoreFact {
         this.claim = "'" + claim + "'::bytea";
     }
 
-    /** Adds the conversion of all facts to a transaction that has the row of {@code nokv.store} locked. */
-    static Script convert(Script finalization) {
-        finalization.add(new Query(TABLE));
+    /** Creates the table, and moves the facts of format 8 or earlier into it. The caller has begun a transaction. */
+    static void convert(Statement migration) throws SQLException {
+        migration.execute(TABLE);
         for (StoreFact fact : values()) {
-            finalization.add(new Query("WITH moved AS (" + fact.deleteClaim() + ") INSERT INTO nokv.facts SELECT "
-                    + fact.name + " FROM moved" + ONCE));
+            migration.execute("WITH moved AS (DELETE FROM nokv.claims WHERE key = " + fact.claim + " RETURNING 1) "
+                    + fact.insert(" FROM moved"));
         }
-        return finalization;
-    }
-
-    private String deleteClaim() {
-        return "DELETE FROM nokv.claims WHERE key = " + claim + " RETURNING 1";
     }
 
     boolean holds(Lease lease) {
-        // The claim is read first, because a finalization between the two reads moves the fact to the second table.
-        return returnsRows(lease, "SELECT 1 FROM nokv.claims WHERE key = " + claim)
-                || (lease.hasFormat(FIRST_FORMAT)
-                        && returnsRows(lease, "SELECT 1 FROM nokv.facts WHERE name = " + name));
+        return !lease.query(new Query("SELECT 1 FROM nokv.facts WHERE name = " + name), _ -> true).isEmpty();
     }
 
     void clear(Lease lease) {
-        if (!returnsRows(lease, deleteClaim()) && lease.hasFormat(FIRST_FORMAT)) {
-            lease.query(new Query("DELETE FROM nokv.facts WHERE name = " + name + " RETURNING 1"), _ -> true);
-        }
-    }
-
-    private static boolean returnsRows(Lease lease, String sql) {
-        return !lease.query(new Query(sql), _ -> true).isEmpty();
+        lease.query(new Query("DELETE FROM nokv.facts WHERE name = " + name + " RETURNING 1"), _ -> true);
     }
 
     /** Records the fact. It needs no lease. */
     void record(Connection connection) throws SQLException {
-        List<Boolean> asClaim = new Query("WITH earlier AS (SELECT 1 FROM nokv.store WHERE format < " + FIRST_FORMAT
-                + " FOR UPDATE), written AS (" + insertClaim(" FROM earlier") + " RETURNING 1) SELECT 1 FROM earlier")
-                .execute(connection, _ -> true).rows();
-        if (asClaim.isEmpty()) {
-            new Query(insert(FIRST_FORMAT, "") + " RETURNING 1").execute(connection, _ -> true);
-        }
+        new Query(insert("") + " RETURNING 1").execute(connection, _ -> true);
     }
 
     /**
-     * Returns the statement that records the fact. The transaction must have the row of {@code nokv.store} locked.
+     * Returns the statement that records the fact.
      *
-     * @param format the format in that row
      * @param condition empty, or the clauses FROM and WHERE of a query that must find a row
      */
-    String insert(int format, String condition) {
-        return format < FIRST_FORMAT
-                ? insertClaim(condition)
-                : "INSERT INTO nokv.facts (name) SELECT " + name + condition + ONCE;
-    }
-
-    private String insertClaim(String condition) {
-        return "INSERT INTO nokv.claims (key, next, used) SELECT " + claim + ", 0, '9999-01-01'::timestamptz"
-                + condition + ONCE;
+    String insert(String condition) {
+        return "INSERT INTO nokv.facts (name) SELECT " + name + condition + " ON CONFLICT DO NOTHING";
     }
 }

@@ -49,7 +49,7 @@ public final class ClusterRestore {
                     restoreBlobs.run();
                     layout.fill(node, engine);
                 },
-                (files, format) -> layout.writeIdentity(node, format, new SystemEntropy(), files));
+                files -> layout.writeIdentity(node, new SystemEntropy(), files));
         return new Share(layout.cluster(), layout.regionsOf(node).size(), layout.regions().size());
     }
 }

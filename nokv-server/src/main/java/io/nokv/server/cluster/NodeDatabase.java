@@ -132,7 +132,7 @@ final class NodeDatabase implements OpenDatabase {
                 CoordinatorOptions.DEFAULT.withReplaceAfterNanos(config.cluster().replaceAfterMillis() * 1_000_000L),
                 new Network(), new Host(), ports);
         if (!config.cluster().isGateway() && !isEmbedded) {
-            ConfigurationRecord.maintain(directory, ports.vfs(), runtime.membership().format());
+            ConfigurationRecord.update(directory, ports.vfs());
         }
         nodes.belongTo(runtime.membership()::clusterId, runtime.health()::isIsolated,
                 runtime.format()::requiredProtocol);

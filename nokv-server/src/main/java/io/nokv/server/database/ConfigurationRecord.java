@@ -4,10 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsIo;
-import io.nokv.cluster.member.DirectoryFormat;
 import io.nokv.server.config.ConfigFile;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -27,22 +25,11 @@ public final class ConfigurationRecord {
     private ConfigurationRecord() {}
 
     /**
-     * Updates the record now, or when the upgrade is finalized. The caller has the engine open, which excludes other
-     * processes.
+     * Writes or updates the record. The caller has the engine open, which excludes other processes.
      *
      * @param directory the absolute path of {@code files}
      */
-    public static void maintain(Path directory, Vfs files, DirectoryFormat format) {
-        Runnable update = () -> {
-            if (format.isActive(FormatFeature.CONFIGURATION_RECORD)) {
-                update(directory, files);
-            }
-        };
-        format.afterRaise(update);
-        update.run();
-    }
-
-    private static void update(Path directory, Vfs files) {
+    public static void update(Path directory, Vfs files) {
         try {
             String recorded = read(files, directory);
             String path = ConfigFile.ofDataDirectory(directory, recorded).dataPath();
@@ -57,7 +44,7 @@ public final class ConfigurationRecord {
     }
 
     /**
-     * Returns the recorded path, or null if the directory has not been opened in format 9 yet.
+     * Returns the recorded path, or null if the directory has not been opened since format 8.
      *
      * @throws NokvException CORRUPTION if the file is damaged
      */

@@ -18,7 +18,6 @@ import io.nokv.lsm.Engine;
 import io.nokv.lsm.vfs.RealVfs;
 import java.nio.file.Path;
 import java.util.function.Consumer;
-import java.util.function.ObjIntConsumer;
 
 /** The writer of a restored data directory, which must be empty or missing. An interrupted restore leaves no database, and can be repeated. */
 public final class DirectoryRestore {
@@ -71,13 +70,13 @@ public final class DirectoryRestore {
 
     /**
      * Restores the directory of a cluster's node. {@code rows} writes its replicas, and {@code identity} writes its
-     * other files in the given storage format.
+     * other files.
      */
     public static void asNode(Path directory, String layout, DatabaseOptions options, Consumer<Engine> rows,
-            ObjIntConsumer<Vfs> identity) {
+            Consumer<Vfs> identity) {
         fill(directory, layout, true, files -> {
             writeRows(files, options, rows);
-            identity.accept(files, DataDirectory.parseLayout(layout).migrated(true).format());
+            identity.accept(files);
         });
     }
 

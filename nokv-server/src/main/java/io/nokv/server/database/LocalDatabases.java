@@ -73,7 +73,7 @@ public final class LocalDatabases {
         DirectoryFormat format = new DirectoryFormat(builder.ports(), false);
         Path directory = builder.dataDirectory();
         if (directory != null) {
-            ConfigurationRecord.maintain(directory, builder.ports().vfs(), format);
+            ConfigurationRecord.update(directory, builder.ports().vfs());
         }
         return format;
     }

@@ -1,6 +1,5 @@
 package io.nokv.sql.engine;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableWriter;
@@ -121,9 +120,6 @@ final class TableCommands {
                     + " is reserved for the staging table of a lease, which cannot be part of a foreign key");
         }
         TableWriter writer = run.writer(mount);
-        if (table.hasPartialIndex()) {
-            writer.require(FormatFeature.PARTIAL_INDEXES);
-        }
         TableDefinition.Stored before = old == null ? null : old.stored();
         // Columns and indexes draw their IDs from one series.
         Map<Integer, Long> kept = new HashMap<>();

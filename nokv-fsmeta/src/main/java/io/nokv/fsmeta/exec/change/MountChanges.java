@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.change;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.memory.BoundedCache;
 import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.Attributes;
@@ -235,9 +234,7 @@ public final class MountChanges {
 
     /** Reports the fixed snapshot that this transaction creates of a directory. */
     public void labeled(long directory, String label) {
-        if (changes.shared.runner.isActive(FormatFeature.LABEL_EVENTS)) {
-            changes.event(FeedEvent.ofLabel(mount, reads.mountName, directory, label));
-        }
+        changes.event(FeedEvent.ofLabel(mount, reads.mountName, directory, label));
     }
 
     void renamed(WatchEvent.Kind kind, long directory, FileName name, long inode, long otherDirectory,
@@ -506,8 +503,7 @@ public final class MountChanges {
     /** Returns the body of an inode that gets a new name. Only a follower has seen that name in the source, so any other caller leaves it unconfirmed. */
     InodeBody withNewName(InodeBody body) {
         return body.facts().source() == 0 || (CallContext.current().era() & SourceRecord.TOKEN_FLAG) != 0
-                || !changes.shared.runner.isActive(FormatFeature.UNCONFIRMED_ENTRIES)
-                        ? body
-                        : body.withFacts(body.facts().withUnconfirmed(true));
+                ? body
+                : body.withFacts(body.facts().withUnconfirmed(true));
     }
 }

@@ -2,7 +2,6 @@ package io.nokv.fsmeta.exec.change;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Actor;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
@@ -38,8 +37,7 @@ public final class PrivateChanges {
         boolean isCaller = given.id() == Creator.CALLER.id();
         // The imports of earlier releases do not omit the creator, but name their source.
         if (given.id() == Principals.NO_ID || Inodes.isTrash(create.parent())
-                || (isCaller && (actor == null || create.inode().facts().source() != 0))
-                || !m.changes.shared.runner.isActive(FormatFeature.CREATORS)) {
+                || (isCaller && (actor == null || create.inode().facts().source() != 0))) {
             return Creator.NONE;
         }
         if (isCaller && actor != null) {

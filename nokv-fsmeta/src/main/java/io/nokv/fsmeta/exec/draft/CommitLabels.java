@@ -1,7 +1,6 @@
 package io.nokv.fsmeta.exec.draft;
 
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.Lineage;
@@ -103,8 +102,7 @@ public final class CommitLabels {
                 : new NamespaceReads(runner.viewAt(version), m.mount, m.reads.mountName)).xattrs(directory);
         new VersionHistory(xattrs, m.reads.mountName, root, ofDataset(committed, root)).archive(parents)
                 .forEach(changes::apply);
-        add(m, root, described,
-                record -> runner.isActive(FormatFeature.VERSION_PARENTS) ? record.withParents(parents) : record);
+        add(m, root, described, record -> record.withParents(parents));
     }
 
     private void add(MountChanges m, long root, CommitLabel label, UnaryOperator<SnapshotRecord> complete) {

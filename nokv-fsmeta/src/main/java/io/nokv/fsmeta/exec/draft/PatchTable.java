@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.draft;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.CallContext;
@@ -60,9 +59,6 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
     /** Implements {@link Drafts#stagePatch}, and returns the head of the patch. */
     public PatchRecord stage(String mount, Patch patch, int batch, List<PatchEdit> edits) {
         validate(batch, edits);
-        if (edits.stream().anyMatch(edit -> edit.kind().isOfAttributes())) {
-            runner.require(FormatFeature.ATTRIBUTE_EDITS);
-        }
         byte[] row = PatchRecord.encodeEdits(edits);
         List<BlobId> blobs = edits.stream().flatMap(edit -> edit.content().extents().stream()).map(Extent::blob)
                 .distinct().toList();

@@ -1,7 +1,6 @@
 package io.nokv.fsmeta.exec.draft;
 
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.DraftInfo;
@@ -85,7 +84,7 @@ public final class TreeMerges {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "cannot create a draft inside its origin, directory "
                     + origin.top() + " of mount " + mount + "; choose a path outside that directory");
         }
-        boolean isAtLabel = !selection.isPartial() && runner.isActive(FormatFeature.VERSION_PARENTS)
+        boolean isAtLabel = !selection.isPartial()
                 && labels.ofDataset(latest, origin.top()).stream()
                         .anyMatch(one -> one.rootInode() == origin.top() && one.readVersion() == origin.version());
         long inode = clone.run(selection, (changes, top) -> DraftTable.add(changes, mount, top, origin.top(),

@@ -2,10 +2,7 @@ package io.nokv.fsmeta.exec.lease;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
-import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.txn.CommitGate;
 import io.nokv.fsmeta.txn.RegionCalls;
@@ -83,18 +80,6 @@ final class ClusterLeases implements LeaseDeployment {
     @Override
     public View latest() {
         return runner.latest();
-    }
-
-    @Override
-    public void requireAvailable() {
-        try {
-            runner.require(FormatFeature.CLUSTER_LEASES);
-        } catch (NokvException e) {
-            if (e.code() != FailureCode.UNSUPPORTED_VERSION) {
-                throw e;
-            }
-            throw new NamespaceException(Reason.UNSUPPORTED, String.valueOf(e.getMessage()), e);
-        }
     }
 
     @Override

@@ -77,7 +77,6 @@ public final class DirectoryLeases {
             throw new NamespaceException(Reason.UNSUPPORTED, "this server grants no directory leases; they need the"
                     + " main gRPC port of a server or node that has no PostgreSQL store, and grpc.directoryLeases");
         }
-        deployment.requireAvailable();
         return deployment;
     }
 

@@ -14,9 +14,6 @@ interface LeaseDeployment {
     /** Returns a durable view with every commit that the table has admitted before this call. */
     View latest();
 
-    /** Throws UNSUPPORTED if the database cannot have leases yet. */
-    void requireAvailable();
-
     /** Sets the limit on the entries of this process's table. It is 0 at first. */
     void limit(int maxWeight);
 

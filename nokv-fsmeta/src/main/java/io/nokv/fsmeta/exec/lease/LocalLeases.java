@@ -84,9 +84,6 @@ final class LocalLeases implements LeaseDeployment {
     }
 
     @Override
-    public void requireAvailable() {}
-
-    @Override
     public void limit(int maxWeight) {
         table.limit(maxWeight);
     }

@@ -3,7 +3,6 @@ package io.nokv.fsmeta.exec.mount;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mount;
@@ -294,7 +293,7 @@ public final class Mounts {
         MountStorage storage = defaults.storage();
         Set<MountOption> options = new HashSet<>(defaults.options());
         // With POSIX defaults, a file system shows each entry as its user's own, so a private mode must protect it.
-        if (options.contains(MountOption.POSIX_DEFAULTS) && runner.isActive(FormatFeature.CREATORS)) {
+        if (options.contains(MountOption.POSIX_DEFAULTS)) {
             options.add(MountOption.PRIVATE_FILES);
         }
         record = record.withOptions(options).withStorage(
@@ -360,9 +359,6 @@ public final class Mounts {
     }
 
     public Mount setOption(String name, MountOption option, boolean enabled) {
-        if (option == MountOption.PRIVATE_FILES && enabled) {
-            runner.require(FormatFeature.CREATORS);
-        }
         return change(name, txn -> {
             long number = number(txn, name);
             MountRecord before = state(txn, number, name).record;

@@ -2,7 +2,6 @@ package io.nokv.fsmeta.exec.recovery;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.settings.MigrationRecord;
@@ -13,9 +12,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reader and writer of a database's {@link MigrationRecord}. At most one of its two rows exists. Every write also
- * writes or deletes the row of format 8, so a write that began before the finalization conflicts with the conversion.
- * Thread-safe.
+ * The reader and writer of a database's {@link MigrationRecord}. At most one of its two rows exists, because every write
+ * deletes the row of format 8. Thread-safe.
  */
 public final class MigrationState {
     private final TxnRunner runner;
@@ -49,10 +47,9 @@ public final class MigrationState {
         }
     }
 
-    /** Converts the row of format 8 if the upgrade is finalized. Idempotent; each opening repeats it after a crash. */
+    /** Converts the row of format 8. Idempotent; each opening repeats it. */
     public void convert() {
-        if (!runner.isReadOnly() && runner.latest().get(MigrationRecord.keyInFormat8()) != null
-                && runner.isActive(FormatFeature.MIGRATION_ROW)) {
+        if (!runner.isReadOnly() && runner.latest().get(MigrationRecord.keyInFormat8()) != null) {
             rewriteIfWritable();
         }
     }
@@ -75,12 +72,8 @@ public final class MigrationState {
     private MigrationRecord update(UnaryOperator<MigrationRecord> change) {
         return attempts.runContended(txn -> {
             MigrationRecord record = change.apply(read(txn));
-            if (runner.isActive(FormatFeature.MIGRATION_ROW)) {
-                txn.put(Keys.migration(), record.encode());
-                txn.delete(MigrationRecord.keyInFormat8());
-            } else {
-                txn.put(MigrationRecord.keyInFormat8(), record.encodeInFormat8());
-            }
+            txn.put(Keys.migration(), record.encode());
+            txn.delete(MigrationRecord.keyInFormat8());
             return record;
         }).value();
     }

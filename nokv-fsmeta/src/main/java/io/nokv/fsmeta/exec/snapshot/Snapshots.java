@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.snapshot;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Actor;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.EntryPath;
@@ -171,7 +170,7 @@ public final class Snapshots {
             txn.insert(Keys.snapshot(reads.mount, root, version), record.encode());
             return info(name, root, version, record);
         }, txn -> {
-            if (!txn.isReadOnly() && runner.isActive(FormatFeature.LABEL_EVENTS)) {
+            if (!txn.isReadOnly()) {
                 journaled.markSettings(txn, List.of(FeedEvent.ofLabel(mounts.number(txn, name), name, root, label)));
             }
             return txn.commit();

@@ -29,10 +29,6 @@ public record MigrationRecord(boolean usesRe2) {
         return Keys.jobLease(Keys.SYSTEM_MOUNT, "migration");
     }
 
-    public byte[] encodeInFormat8() {
-        return NumberRecord.encode(RowKind.JOB_LEASE, usesRe2 ? RE2_IN_FORMAT_8 : 0);
-    }
-
     public static MigrationRecord decodeFormat8(byte[] value) {
         return new MigrationRecord((NumberRecord.decode(value, RowKind.JOB_LEASE) & RE2_IN_FORMAT_8) != 0);
     }

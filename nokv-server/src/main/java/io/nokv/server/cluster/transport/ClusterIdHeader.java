@@ -14,7 +14,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.nokv.base.format.StorageFormat;
 import io.nokv.cluster.member.ClusterIds;
 import io.nokv.cluster.member.Releases;
 import io.nokv.proto.cluster.v1.ClusterNodeGrpc;
@@ -85,7 +84,10 @@ final class ClusterIdHeader implements ClientInterceptor, ServerInterceptor {
         if (activeFormat.getAsInt() > protocol) {
             return refuse(call, OUTDATED);
         }
-        return isExchange ? untilOutdated(next.startCall(call, headers), protocol) : next.startCall(call, headers);
+        // The previous release checks its callee too.
+        return isExchange
+                ? untilOutdated(next.startCall(statingProtocol(call), headers), protocol)
+                : next.startCall(call, headers);
     }
 
     private static boolean isExchange(MethodDescriptor<?, ?> method) {
@@ -102,12 +104,12 @@ final class ClusterIdHeader implements ClientInterceptor, ServerInterceptor {
         };
     }
 
-    /** Fails a stream before its first request if the callee's release is too old. The previous release states no protocol. */
+    /** Fails a stream before its first request if the callee's release is too old. */
     private <R> ClientCall.Listener<R> checkingCallee(ClientCall.Listener<R> listener) {
         return new SimpleForwardingClientCallListener<>(listener) {
             @Override
             public void onHeaders(Metadata headers) {
-                if (activeFormat.getAsInt() > Math.max(protocolOf(headers), StorageFormat.OLDEST)) {
+                if (activeFormat.getAsInt() > protocolOf(headers)) {
                     throw OUTDATED.asRuntimeException();
                 }
                 super.onHeaders(headers);

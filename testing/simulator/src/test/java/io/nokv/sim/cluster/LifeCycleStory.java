@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.StorageFormat;
 import io.nokv.cluster.member.ClusterIds;
 import io.nokv.cluster.member.Membership;
 import io.nokv.cluster.member.NodeFiles;
@@ -254,7 +253,7 @@ final class LifeCycleStory {
                         LocalKv.optionsOf(SimulatedNodes.engineOptions(), new VersionFilter()), ports)) {
                     layout.fill(id, engine);
                 }
-                layout.writeIdentity(id, StorageFormat.OLDEST, ports.entropy(), ports.vfs());
+                layout.writeIdentity(id, ports.entropy(), ports.vfs());
                 return id;
             });
         }

@@ -405,16 +405,4 @@ class ClusterLeaseRulesTest {
             assertEquals(requests, cluster.leaseRequests);
         });
     }
-
-    @Test
-    void aClusterOfFormat8GrantsNoLeases() {
-        run(() -> {
-            cluster.nodes.setActiveFormat(8);
-            NamespaceException rejected = assertThrows(NamespaceException.class,
-                    () -> cluster.connect(world.driver(), "admin").renewDirectoryLeases(MOUNT, renewal(0, 0)));
-            assertEquals(Reason.UNSUPPORTED, rejected.reason());
-            assertTrue(rejected.getMessage().contains("nokv upgrade"), rejected.getMessage());
-            assertFalse(hasFlag());
-        });
-    }
 }
