@@ -49,7 +49,6 @@ for i in "${!hosts[@]}"; do
   ((i >= ${#founders[@]})) || cluster="\"node\": $((i + 1)), \"members\": {${members:1} }"
   cat >"$host/nokv.json" <<END
 { "data": "data", "listen": "$host", "adminPasswordFile": "admin.password",
-  "postgres": { "defaults": true },
   "tls": { "certificate": "node.crt", "key": "node.key", "authority": "ca.crt" },
   "cluster": { $cluster } }
 END

@@ -4,8 +4,21 @@ ADD nokv-@VERSION@-linux-x64.tar.gz /opt/
 RUN apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/* \
  && groupadd --system --gid 876 nokv \
  && useradd --system --uid 876 --gid 876 --home-dir /var/lib/nokv --create-home --skel /nonexistent nokv \
- && chmod 0700 /var/lib/nokv \
- && ln -s /opt/nokv-@VERSION@/bin/nokv /usr/local/bin/nokv
+ && chmod 0700 /var/lib/nokv
+COPY --chmod=755 <<'END' /usr/local/bin/nokv
+#!/bin/sh
+# The blobs are stored beside the data directory, so a database is created below the volume's root. Releases before 0.10.0 stored it at the root.
+previous=
+for argument; do
+  shift
+  if [ "$previous $argument" = "--data /var/lib/nokv" ] && [ ! -e /var/lib/nokv/nokv.format ]; then
+    argument=/var/lib/nokv/data
+  fi
+  set -- "$@" "$argument"
+  previous=$argument
+done
+exec /opt/nokv-@VERSION@/bin/nokv "$@"
+END
 # Numeric, so that Kubernetes can verify runAsNonRoot.
 USER 876:876
 WORKDIR /var/lib/nokv

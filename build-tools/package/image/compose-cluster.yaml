@@ -8,8 +8,8 @@ x-node: &node
   pull_policy: never
   restart: unless-stopped
   stop_grace_period: 60s
-  # Taken from the file .env, if it sets them. An existing installation thus keeps its SQL behavior.
-  environment: [NOKV_POSTGRES_MODE, NOKV_NEW_MOUNTS_INLINE_BYTES, NOKV_POSTGRES_DEFAULTS, NOKV_POSTGRES_DIALECT, NOKV_JDBC_READ_COMMITTED]
+  # Taken from the file .env, if it sets it.
+  environment: [NOKV_NEW_MOUNTS_INLINE_BYTES]
 # The other nodes do not wait until node1 is healthy: after a restart it needs one of them for a majority.
 services:
   node1:

@@ -5,8 +5,8 @@ services:
     image: nokv:@VERSION@
     # Without TLS and users, which --insecure permits: keep the ports on loopback, or see docs/guides/secure.md of the project.
     command: server --data /var/lib/nokv --listen 0.0.0.0 --insecure
-    # Taken from the file .env, if it sets them. An existing installation thus keeps its SQL behavior.
-    environment: [NOKV_POSTGRES_MODE, NOKV_NEW_MOUNTS_INLINE_BYTES, NOKV_POSTGRES_DEFAULTS, NOKV_POSTGRES_DIALECT, NOKV_JDBC_READ_COMMITTED]
+    # Taken from the file .env, if it sets it.
+    environment: [NOKV_NEW_MOUNTS_INLINE_BYTES]
     ports:
       - "127.0.0.1:8765:8765"
       - "127.0.0.1:8432:8432"

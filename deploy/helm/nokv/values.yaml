@@ -73,7 +73,6 @@ restore:
   copiedVolume: false
 
 # Fields of nokv.json, which override those of the chart. Do not change ports or paths.
-# For a new installation, set postgres: {mode: true} and newMounts: {inlineBytes: 4096}.
 config: {}
 
 service:

@@ -3,7 +3,7 @@
 {{- $root := first . -}}
 {{- $component := last . -}}
 {{- $values := $root.Values -}}
-{{- $config := dict "data" "/var/lib/nokv/data" "listen" "0.0.0.0" "jdbc" (dict "readCommitted" true) "postgres" (dict "port" 8432 "dialect" "postgresql") -}}
+{{- $config := dict "data" "/var/lib/nokv/data" "listen" "0.0.0.0" "postgres" (dict "port" 8432) -}}
 {{- if $values.tls.secretName -}}
   {{- $_ := set $config "tls" (dict "certificate" "/etc/nokv/tls/tls.crt" "key" "/etc/nokv/tls/tls.key" "authority" "/etc/nokv/tls/ca.crt") -}}
 {{- else -}}

@@ -49,7 +49,7 @@ public final class BulkFetch implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Path data = directory == null ? Files.createTempDirectory("nokv-fetch") : directory;
-        NokvConfig config = NokvConfig.defaults().withProjectDefaults().withPorts(null, 0, 0, 0);
+        NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0);
         try (StandaloneServer server = StandaloneServer.start(data, config)) {
             fill(server.database().namespace());
             Map<String, String> urls = new LinkedHashMap<>();

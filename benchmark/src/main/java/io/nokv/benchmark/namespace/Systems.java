@@ -129,7 +129,7 @@ final class Systems implements AutoCloseable {
             }
             case "embedded" -> {
                 Database database = Database.open(directory.resolve("embedded"),
-                        DatabaseOptions.of(NokvConfig.defaults().withProjectDefaults()));
+                        DatabaseOptions.of(NokvConfig.defaults()));
                 open.push(database);
                 add(new NamespaceTarget(name, name, database::namespace, true));
             }
@@ -139,7 +139,7 @@ final class Systems implements AutoCloseable {
                 PostgresAddress address = PostgresAddress
                         .parse("postgresql://postgres@127.0.0.1:" + rows.port() + "/postgres");
                 Database database = PostgresDatabases.open(new PostgresStore(address, null), directory.resolve(name),
-                        DatabaseOptions.of(NokvConfig.defaults().withProjectDefaults()), _ -> {});
+                        DatabaseOptions.of(NokvConfig.defaults()), _ -> {});
                 open.push(database);
                 add(new NamespaceTarget(name, name, database::namespace, true));
             }

@@ -27,7 +27,7 @@ final class EmbeddedFlatDatabase implements FlatDatabase {
         this.data = data.toAbsolutePath();
         this.lease = SharedDatabases.ofDirectory(this.data,
                 asProject
-                        ? DatabaseOptions.of(NokvConfig.defaults().withProjectDefaults())
+                        ? DatabaseOptions.of(NokvConfig.defaults())
                         : DatabaseOptions.defaults());
         try (Connection connection = connectEmbedded();
                 Statement statement = connection.createStatement();

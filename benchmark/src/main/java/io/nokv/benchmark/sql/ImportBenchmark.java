@@ -127,7 +127,7 @@ public final class ImportBenchmark implements Callable<Integer> {
     }
 
     private double imported(Path tree, Path data) {
-        try (Database database = Database.open(data, DatabaseOptions.of(NokvConfig.defaults().withProjectDefaults()))) {
+        try (Database database = Database.open(data, DatabaseOptions.of(NokvConfig.defaults()))) {
             ImportReport report = new TreeImport(database.namespace(),
                     ImportOptions.of(tree.toString().getBytes(StandardCharsets.UTF_8), "default")).run();
             if (report.files() != (long) directories * filesEach) {

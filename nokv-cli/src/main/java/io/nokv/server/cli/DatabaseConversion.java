@@ -4,7 +4,6 @@ import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.record.settings.MountDefaultsRecord;
-import io.nokv.server.cli.sql.PostgresModeCommand;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.Terminal;
@@ -15,11 +14,9 @@ import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.ReadOnlyDatabases;
-import io.nokv.server.database.SharedDatabases;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 
 /** The change of an existing database to the settings of a project. It moves no bytes, and replaces no mount's blob store. */
 record DatabaseConversion(Terminal terminal, Path data, NokvConfig config) {
@@ -28,25 +25,15 @@ record DatabaseConversion(Terminal terminal, Path data, NokvConfig config) {
     /** Lists the changes, and makes them if the user has requested that. Until then, the directory keeps the format of its release. */
     void run(boolean isRequested, boolean isProject) {
         DatabaseOptions options = DatabaseOptions.of(config).keepingTrash();
-        String name = UUID.randomUUID().toString();
-        String url = "jdbc:nokv:mem:" + name;
-        try (SharedDatabases.Lease lease = SharedDatabases.named(name,
-                () -> isRequested || !DataDirectory.holdsDatabase(data)
-                        ? Database.open(data, options)
-                        : ReadOnlyDatabases.open(data, options))) {
-            NamespaceExecutor namespace = lease.database().executor();
-            List<Step> steps = storageSteps(namespace);
-            boolean needsMode = config.postgres().mode() && !namespace.isPostgresMode();
-            if (steps.isEmpty() && !needsMode) {
+        try (Database database = isRequested || !DataDirectory.holdsDatabase(data)
+                ? Database.open(data, options)
+                : ReadOnlyDatabases.open(data, options)) {
+            List<Step> steps = storageSteps(database.executor());
+            if (steps.isEmpty()) {
                 return;
             }
-            url += ";mount=" + namespace.mounts().getFirst().name()
-                    + (config.jdbc().dialect() == null ? "" : ";dialect=" + config.jdbc().dialect());
             terminal.out().println("Converting the database in " + data + " changes this:");
             steps.forEach(step -> terminal.out().println("- " + step.description()));
-            if (needsMode) {
-                PostgresModeCommand.convert(terminal, url, isRequested);
-            }
             if (isRequested) {
                 steps.forEach(step -> step.action().run());
             } else if (isProject) {
@@ -65,7 +52,9 @@ record DatabaseConversion(Terminal terminal, Path data, NokvConfig config) {
                 ? BlobDirectories.beside(data).toString()
                 : wanted.blobStore();
         List<Step> steps = new ArrayList<>();
-        boolean isFirst = namespace.mountDefaults().storage().equals(MountStorage.NONE);
+        MountDefaultsRecord stored = namespace.mountDefaults();
+        boolean isFirst = stored.storage().blobStore().isEmpty()
+                && (!place.isEmpty() || stored.storage().inlineBytes() == 0);
         for (Mount mount : namespace.mounts()) {
             if (!isFirst || mount.state() != Mount.State.ACTIVE) {
                 continue;
@@ -91,7 +80,6 @@ record DatabaseConversion(Terminal terminal, Path data, NokvConfig config) {
                                 namespace.mount(name).storage().withInlineBytes(wanted.inlineBytes()))));
             }
         }
-        MountDefaultsRecord stored = namespace.mountDefaults();
         MountDefaultsRecord withStorage = new MountDefaultsRecord(wanted, stored.options(), stored.rootUid(),
                 stored.rootGid());
         if (!stored.equals(withStorage)) {
@@ -100,13 +88,14 @@ record DatabaseConversion(Terminal terminal, Path data, NokvConfig config) {
                     () -> namespace.setMountDefaults(withStorage)));
         }
         NewMountsSection section = config.newMounts();
-        if (section.defaults().equals(withStorage)) {
+        // Only the finalization of the upgrade may record that the mounts have private files.
+        MountDefaultsRecord all = stored.isComplete() ? section.defaults() : section.defaults().incomplete();
+        if (all.equals(withStorage)) {
             return steps;
         }
-        steps.add(new Step("New mounts get serveBlobs = " + section.serveBlobs() + ", posixDefaults = "
-                + section.posixDefaults() + " and rootOwner = " + section.rootOwner()
+        steps.add(new Step("New mounts get serveBlobs = " + section.serveBlobs() + " and rootOwner = " + section.rootOwner()
                 + ". Existing mounts keep their options and owners.",
-                () -> namespace.setMountDefaults(section.defaults())));
+                () -> namespace.setMountDefaults(all)));
         return steps;
     }
 }

@@ -1,7 +1,6 @@
 package io.nokv.server.cli;
 
 import io.nokv.base.error.WarningCode;
-import io.nokv.fsmeta.api.Content;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ConfigArguments;
 import io.nokv.server.cli.support.ExitCode;
@@ -38,8 +37,7 @@ import picocli.CommandLine.Parameters;
 
 /** The command {@code nokv init}. Each step can be repeated, and the project is marked last, so an interrupted run is completed by the next one. */
 @Command(name = "init", description = {"Creates a project: a configuration, a database and a blob store.",
-        "Commands find the project from any directory below it. Its database is in PostgreSQL mode, and stores small files "
-                + "inline. Running the command again only adds what is missing."}, footer = {
+        "Commands find the project from any directory below it. Running the command again only adds what is missing."}, footer = {
                         "", "Example: nokv init", "         nokv init --url nokv://db.example/default"})
 final class InitCommand implements Callable<Integer> {
     private final Terminal terminal;
@@ -124,8 +122,7 @@ final class InitCommand implements Callable<Integer> {
         if (bucket == null ? endpoint != null || region != null : !bucket.startsWith("s3://")) {
             throw new CommandFailure(ExitCode.USAGE, "specify the bucket as --bucket s3://BUCKET/PREFIX");
         }
-        return new NewMountsSection(Content.MAX_INLINE_BYTES, bucket == null ? NewMountsSection.LOCAL : bucket,
-                endpoint, region);
+        return new NewMountsSection(null, bucket, endpoint, region);
     }
 
     /** Rejects options that contradict what the directory already has. */
@@ -183,7 +180,7 @@ final class InitCommand implements Callable<Integer> {
         ProjectFiles.configure(project, storage);
         if (isNew) {
             if (!terminal.outputIsTerminal()) {
-                terminal.err().println("nokv: " + ConfigArguments.creationNotice(data, true));
+                terminal.err().println("nokv: " + ConfigArguments.creationNotice(data));
             }
             Database.open(data, DatabaseOptions.of(config)).close();
         }

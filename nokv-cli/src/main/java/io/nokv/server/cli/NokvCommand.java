@@ -23,7 +23,6 @@ import io.nokv.server.cli.namespace.RemoveCommand;
 import io.nokv.server.cli.namespace.SnapshotCommand;
 import io.nokv.server.cli.namespace.TrashCommand;
 import io.nokv.server.cli.sql.McpCommand;
-import io.nokv.server.cli.sql.PostgresModeCommand;
 import io.nokv.server.cli.sql.SqlCommand;
 import io.nokv.server.cli.sql.UserCommand;
 import io.nokv.server.cli.support.HelpOption;
@@ -99,7 +98,7 @@ final class NokvCommand implements Runnable, Terminal.Owner {
             new Group("Back up and restore",
                     List.of(BackupCommand.class, RestoreCommand.class, MarkRestoredCommand.class, HoldCommand.class)),
             new Group("Operate servers",
-                    List.of(ClusterCommand.class, MigrateCommand.class, ConfigCommand.class, PostgresModeCommand.class,
+                    List.of(ClusterCommand.class, MigrateCommand.class, ConfigCommand.class,
                             UpgradeCommand.class, DoctorCommand.class,
                             StatsCommand.class, FsckCommand.class)),
             new Group("Inspect internals",

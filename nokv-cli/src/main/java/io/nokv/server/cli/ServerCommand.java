@@ -63,7 +63,7 @@ final class ServerCommand implements Callable<Integer> {
             if (where.choice().project() != null) {
                 where.requireDatabase();
             }
-            LOG.log(Level.INFO, ConfigArguments.creationNotice(where.dataDirectory(), config.postgres().mode()));
+            LOG.log(Level.INFO, ConfigArguments.creationNotice(where.dataDirectory()));
         }
         if (where.file() != null) {
             LogReload.start(where.file(), config.log(), () -> config().log());

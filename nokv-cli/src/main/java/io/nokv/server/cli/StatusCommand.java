@@ -5,10 +5,8 @@ import io.nokv.content.MountContents;
 import io.nokv.content.s3.S3Settings;
 import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.FormatStatus;
-import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.NamespaceArguments;
 import io.nokv.server.cli.support.OpenNamespace;
@@ -22,11 +20,6 @@ import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.project.ServerUrl;
 import io.nokv.sqlline.ControlCharacters;
 import java.io.IOException;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -38,12 +31,12 @@ import picocli.CommandLine.Option;
 
 /** The command {@code nokv status}. It creates no database, and migrates none. */
 @Command(name = "status", description = {"Shows which database this directory uses, and why.",
-        "It also shows the database's mode, blob store and storage format, and whether a server is running. For tracked paths, it lists your changes, and those that a pull would bring.",
+        "It also shows the database's blob store and storage format, and whether a server is running. For tracked paths, it lists your changes, and those that a pull would bring.",
         "Exits with 1 if there is no database, and with 3 if its server is unreachable."}, footer = {
                 "", "Example: nokv status"})
 final class StatusCommand implements Callable<Integer> {
     /** The facts that a terminal does not get beside the changes of a folder. */
-    private static final Set<String> SETTINGS = Set.of("inline_bytes", "postgres_mode", "format");
+    private static final Set<String> SETTINGS = Set.of("inline_bytes", "format");
 
     private final Terminal terminal;
     private final Map<String, String> facts = new LinkedHashMap<>();
@@ -108,8 +101,6 @@ final class StatusCommand implements Callable<Integer> {
         if (!namespace.contents().ownership(mount).confirmed()) {
             facts.put("blob_deletion", "suspended in this copy; see nokv mount confirm-blobs");
         }
-        facts.put("postgres_mode",
-                namespace instanceof LocalNamespace local ? local.isPostgresMode() ? "on" : "off" : remoteMode());
         if (namespace.capabilities().contains(Capability.FINALIZED_UPGRADES)) {
             FormatStatus format = namespace.storageFormat();
             // An earlier directory is migrated only in memory.
@@ -133,18 +124,6 @@ final class StatusCommand implements Callable<Integer> {
             return "direct";
         } catch (IOException e) {
             return "none: " + e.getMessage();
-        }
-    }
-
-    /** A proxy may forward only the gRPC port, which suffices for the rest of the status. */
-    private String remoteMode() {
-        try (Connection connection = DriverManager.getConnection(where.jdbcUrl(null));
-                Statement statement = connection.createStatement();
-                ResultSet mode = statement.executeQuery("SHOW nokv.postgres_mode")) {
-            mode.next();
-            return mode.getString(1);
-        } catch (SQLException | CommandFailure e) {
-            return "unknown: " + e.getMessage();
         }
     }
 

@@ -3,7 +3,6 @@ package io.nokv.server.project;
 import io.nokv.server.config.ConfigException;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.ConfigLayers;
-import io.nokv.server.config.NewMountsSection;
 import io.nokv.server.config.NokvConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -102,8 +101,7 @@ public record Project(Path directory, @Nullable ServerUrl url) {
     /** Returns the project's configuration with absolute paths. */
     public ConfigLayers layers() {
         return ConfigFile.layers(null, directory).fallback("project", "data", NokvConfig.defaults().data())
-                .projectDefaults("project").fallback("project", "newMounts.rootOwner", creator())
-                .fallback("project", "newMounts.blobStores", NewMountsSection.LOCAL).relativeTo(directory);
+                .fallback("project", "newMounts.rootOwner", creator()).relativeTo(directory);
     }
 
     /** Returns the uid and gid of this process. Without {@code /proc}, it returns those of the project's directory. */

@@ -31,7 +31,6 @@ public final class ProjectFiles {
         }
         ObjectNode config = JsonNodeFactory.instance.objectNode();
         config.putObject("backup").put("blobs", true);
-        config.putObject("postgres").put("mode", true);
         config.putObject("newMounts").put("inlineBytes", storage.inlineBytes()).put("blobStores", storage.blobStores())
                 .put("endpoint", storage.endpoint()).put("region", storage.region())
                 .removeIf(value -> value.asText().isEmpty());

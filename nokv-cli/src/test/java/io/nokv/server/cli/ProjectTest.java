@@ -122,7 +122,7 @@ class ProjectTest {
 
     @Test
     void aPullOrAListingCreatesNoDatabase() {
-        for (String command : List.of("user list", "user list-keys", "postgres-mode")) {
+        for (String command : List.of("user list", "user list-keys")) {
             assertContains("no database in", home.ok(command).err());
         }
         for (String command : List.of("pull /d ./out", "snapshot list", "mount list", "status")) {

@@ -32,7 +32,7 @@ final class InspectionTest {
         DataDirectoryRecipe.unpack("nokv-" + format, data);
         Map<String, Integer> before = DirectoryDigest.of(data);
         for (String command : List.of("status", "fsck", "stats", "vlog", "mount list", "quota list", "snapshot list",
-                "trash list", "draft list", "user list", "postgres-mode", "snapshot settings", "snapshot schedule",
+                "trash list", "draft list", "user list", "snapshot settings", "snapshot schedule",
                 "quota check", "authority", "import --dry-run " + source, "backup " + backup)) {
             CapturedRun.of((command + " --data " + data).split(" ", -1)).expect(0);
             assertEquals(before, DirectoryDigest.of(data), command);

@@ -29,24 +29,14 @@ public final class LocalServer implements AutoCloseable {
         this.server = server;
     }
 
-    /** Returns the configuration that the manual assumes. The system chooses every port, so that servers never compete for one. */
+    /** Returns the default configuration. The system chooses every port, so that servers never compete for one. */
     public static NokvConfig config() {
-        return earlierConfig().withProjectDefaults();
-    }
-
-    /** Returns the configuration without PostgreSQL mode and inline files, for the tests of its released behavior. */
-    public static NokvConfig earlierConfig() {
         return NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0);
     }
 
     /** Starts a server with {@link #config} on a new or existing data directory. */
     public static LocalServer start(Path data) {
         return start(data, config());
-    }
-
-    /** Starts a server with {@link #earlierConfig}. */
-    public static LocalServer startEarlier(Path data) {
-        return start(data, earlierConfig());
     }
 
     public static LocalServer start(Path data, NokvConfig config) {

@@ -137,12 +137,13 @@ public final class NamespaceExecutor
     }
 
     /**
-     * Sets how a new mount gets its blob store. The factory runs before the commit, so a crash leaves no mount without its store.
+     * Sets how a new mount gets its settings and its blob store. The factory runs before the commit, so a crash leaves no mount without its store.
      *
+     * @param configured completes the {@link #mountDefaults} of an earlier release
      * @param factory takes the place from {@link #mountDefaults} and the mount's owner mark, and returns the store or an empty string
      */
-    public void createBlobStoresWith(BinaryOperator<String> factory) {
-        parts.mounts.createBlobStoresWith(factory);
+    public void createMountsWith(MountDefaultsRecord configured, BinaryOperator<String> factory) {
+        parts.mounts.createWith(configured, factory);
     }
 
     /** See {@link BlobFence#findBlobsWith}. */

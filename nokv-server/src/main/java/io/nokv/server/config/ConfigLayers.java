@@ -6,12 +6,10 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
-import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.nokv.fsmeta.api.Content;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
@@ -25,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A configuration as it comes together: what the file says, over it the environment, over that the command line. Every problem is noted,
@@ -112,7 +111,12 @@ public final class ConfigLayers {
             String field = path + parser.currentName();
             String place = place(file, parser);
             parser.nextToken();
-            if (Schema.field(field) == null) {
+            if (FixedFields.names().contains(field)) {
+                JsonNode value = ConfigJson.mapper().readTree(parser);
+                if (!value.isNull()) {
+                    checkFixed(field, value.isTextual() ? value.textValue() : value.toString(), place);
+                }
+            } else if (Schema.field(field) == null) {
                 problems.add(place + "unknown field \"" + field + "\"" + Schema.suggestion(field));
                 parser.skipChildren();
             } else if (values.containsKey(field) || sectionPlaces.containsKey(field)) {
@@ -130,9 +134,16 @@ public final class ConfigLayers {
         }
     }
 
+    private void checkFixed(String field, String value, String place) {
+        String rejection = FixedFields.rejection(field, value);
+        if (rejection != null) {
+            problems.add(place + rejection);
+        }
+    }
+
     /** The variables that {@link #environment} reads. */
     public static List<String> variables() {
-        return Schema.values().stream().map(Schema::variable).toList();
+        return Stream.concat(Schema.values().stream(), FixedFields.names().stream()).map(Schema::variable).toList();
     }
 
     /** Lays what {@code environment} says over it: NOKV_JDBC_PORT is "jdbc.port". */
@@ -143,6 +154,12 @@ public final class ConfigLayers {
             // Kubernetes tells of a service "nokv-jdbc" in the same variable.
             if (text != null && !text.isEmpty() && !text.startsWith("tcp://")) {
                 text(field, text, "environment " + variable, variable + ": ");
+            }
+        }
+        for (String field : FixedFields.names()) {
+            String text = environment.getOrDefault(Schema.variable(field), "");
+            if (!text.isEmpty()) {
+                checkFixed(field, text, Schema.variable(field) + ": ");
             }
         }
         return this;
@@ -164,13 +181,6 @@ public final class ConfigLayers {
             text(field, value.toString(), origin, origin + ": ");
         }
         return this;
-    }
-
-    /** Sets PostgreSQL mode, inline files and the mount options for a new database, unless other layers set them. */
-    public ConfigLayers projectDefaults(String origin) {
-        return fallback(origin, "postgres.mode", true).fallback(origin, "newMounts.inlineBytes",
-                Content.MAX_INLINE_BYTES).fallback(origin, "newMounts.serveBlobs", true)
-                .fallback(origin, "newMounts.posixDefaults", true);
     }
 
     /** Resolves the relative paths of the layers so far against {@code directory} instead of the working directory. */
@@ -381,10 +391,6 @@ public final class ConfigLayers {
                 }
             });
         }
-        if (root.at("/postgres/defaults").asBoolean()) {
-            root.withObjectProperty("postgres").putIfAbsent("dialect", TextNode.valueOf("postgresql"));
-            root.withObjectProperty("jdbc").putIfAbsent("readCommitted", BooleanNode.TRUE);
-        }
         return root;
     }
 
@@ -428,6 +434,6 @@ public final class ConfigLayers {
                 ? given.origin()
                 : tree().at("/" + field.replace('.', '/')).isMissingNode()
                         ? DEFAULT
-                        : "derived from " + (field.startsWith("engine.") ? "memoryBytes" : "postgres.defaults");
+                        : "derived from memoryBytes";
     }
 }

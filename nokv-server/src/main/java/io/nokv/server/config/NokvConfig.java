@@ -1,17 +1,12 @@
 package io.nokv.server.config;
 
-import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.grpc.GrpcServerOptions;
 import io.nokv.kv.KvOptions;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.sql.avatica.MetaOptions;
 import io.nokv.sql.http.EndpointOptions;
-import io.nokv.sql.setting.SettingRegistry;
-import io.nokv.sql.type.Dialect;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Everything that can be configured. A field that is absent from the file has the default of the layer it configures;
@@ -65,7 +60,7 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
         engine = engine == null ? new EngineSection(null, null, null) : engine;
         listen = text("listen", listen, GrpcServerOptions.defaults().host());
         jdbc = jdbc == null ? new JdbcSection(null, null, null, null, null, null) : jdbc;
-        postgres = postgres == null ? new PostgresSection(null, null, null) : postgres;
+        postgres = postgres == null ? new PostgresSection(null, null) : postgres;
         grpc = grpc == null ? new GrpcSection(null, null, null, null) : grpc;
         http = http == null ? new HttpSection(null, null) : http;
         cluster = cluster == null ? new ClusterSection(null, null) : cluster;
@@ -138,8 +133,7 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
     /** The same with another port for clients of PostgreSQL. ConfigException. */
     public NokvConfig withPostgresPort(int port) {
         return new NokvConfig(data, store, mount, memoryBytes, retentionMillis, trashMillis, engine, listen, jdbc,
-                new PostgresSection(port, postgres.replicaPort(), postgres.dialect(), postgres.defaults(),
-                        postgres.mode()),
+                new PostgresSection(port, postgres.replicaPort()),
                 grpc, http,
                 cluster, tls,
                 adminPasswordFile,
@@ -195,14 +189,11 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
                 newMounts);
     }
 
-    /** Returns a copy that creates a database as the manual assumes it: in PostgreSQL mode, with inline files and all mount options. */
-    public NokvConfig withProjectDefaults() {
+    /** Returns a copy with other settings for the mounts of a new database. */
+    public NokvConfig withNewMounts(NewMountsSection other) {
         return new NokvConfig(data, store, mount, memoryBytes, retentionMillis, trashMillis, engine, listen, jdbc,
-                new PostgresSection(postgres.port(), postgres.replicaPort(), postgres.dialect(), postgres.defaults(),
-                        true),
-                grpc, http, cluster, tls, adminPasswordFile, insecure, log, users, backup, tokens, avatica,
-                new NewMountsSection(Content.MAX_INLINE_BYTES, newMounts.blobStores(), newMounts.endpoint(),
-                        newMounts.region(), true, true, newMounts.rootOwner()));
+                postgres, grpc, http, cluster, tls, adminPasswordFile, insecure, log, users, backup, tokens, avatica,
+                other);
     }
 
     /** The same, open to others or not. */
@@ -248,15 +239,12 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
      * @param statementTimeoutMillis The default time limit of a statement. 0 means none.
      * @param idleTimeoutMillis The idle time after which a JDBC connection is closed.
      * @param replicaPort The replica port of a cluster node for JDBC.
-     * @param dialect The default dialect of the JDBC port and the console. {@code null} means {@code postgresql} in PostgreSQL mode, and
-     *     otherwise {@code nokv}.
+     * @param dialect With {@code postgresql}, the migration of a database without PostgreSQL mode gives this dialect to the definitions that have recorded none.
      * @param tempFileBytes The total disk space for temporary tables, spilled rows and {@code COPY} input.
-     * @param readCommitted Whether a request for {@code READ COMMITTED} takes effect, in both protocols. {@code null} means that it does in
-     *     PostgreSQL mode.
      */
     public record JdbcSection(Integer port, Integer maxRequestBytes, Integer maxConnections,
             Integer statementTimeoutMillis, Integer idleTimeoutMillis, Integer replicaPort, String dialect,
-            Long tempFileBytes, Boolean readCommitted) {
+            Long tempFileBytes) {
         private static final EndpointOptions LAYER = EndpointOptions.defaults();
         static final Bounds PORT = Bounds.port("jdbc.port", LAYER.address().getPort());
         static final Bounds MAX_REQUEST_BYTES = new Bounds("jdbc.maxRequestBytes", LAYER.maxRequestBytes(), 64 << 10,
@@ -278,39 +266,9 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
             idleTimeoutMillis = IDLE_TIMEOUT_MILLIS.of(idleTimeoutMillis);
             replicaPort = REPLICA_PORT.of(replicaPort);
             tempFileBytes = TEMP_FILE_BYTES.of(tempFileBytes);
-            dialect = dialect == null ? null : checkedDialect("jdbc.dialect", dialect);
-        }
-
-        static String checkedDialect(String field, String dialect) {
-            if (!dialect.equals("nokv") && !dialect.equals("postgresql")) {
-                throw ConfigException.ofField(field,
-                        "must be \"nokv\" or \"postgresql\", not \"" + dialect + "\"");
+            if (dialect != null && !dialect.equals("postgresql")) {
+                throw ConfigException.ofField("jdbc.dialect", FixedFields.dialectRejection(dialect));
             }
-            return dialect;
-        }
-
-        public JdbcSection(Integer port, Integer maxRequestBytes, Integer maxConnections,
-                Integer statementTimeoutMillis, Integer idleTimeoutMillis, Integer replicaPort, String dialect,
-                Long tempFileBytes) {
-            this(port, maxRequestBytes, maxConnections, statementTimeoutMillis, idleTimeoutMillis, replicaPort, dialect,
-                    tempFileBytes, null);
-        }
-
-        /** Returns whether a request for READ COMMITTED takes effect. */
-        public boolean grantsReadCommitted(boolean postgresMode) {
-            return readCommitted == null ? postgresMode : readCommitted;
-        }
-
-        /** Returns the settings with which the sessions of the JDBC port and the console start. */
-        public Map<String, String> sessionDefaults() {
-            Map<String, String> values = new HashMap<>();
-            if (dialect != null) {
-                values.put(Dialect.SETTING, dialect);
-            }
-            if (readCommitted != null) {
-                values.put(SettingRegistry.READ_COMMITTED, readCommitted.toString());
-            }
-            return values;
         }
 
         public JdbcSection(Integer port, Integer maxRequestBytes, Integer maxConnections,
@@ -321,7 +279,7 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
 
         JdbcSection withPort(int other) {
             return new JdbcSection(other, maxRequestBytes, maxConnections, statementTimeoutMillis, idleTimeoutMillis,
-                    replicaPort, dialect, tempFileBytes, readCommitted);
+                    replicaPort, dialect, tempFileBytes);
         }
     }
 

@@ -76,7 +76,8 @@ public final class BlobDirectories {
             store.claim(owner, false);
             return store.root().toString();
         } catch (IOException e) {
-            throw new NamespaceException(Reason.IO_ERROR, "cannot create the blob store " + store + ": " + e);
+            throw new NamespaceException(Reason.IO_ERROR, "cannot create the blob store " + store + ": " + e
+                    + "; give this user the directory " + parent + ", or set newMounts.blobStores");
         }
     }
 

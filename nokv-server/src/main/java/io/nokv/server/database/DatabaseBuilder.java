@@ -148,9 +148,10 @@ final class DatabaseBuilder {
         executor.completeUpgrade();
         LocalNamespace served = forClients.apply(executor);
         executor.findBlobsWith(OpenStore::isInDirectory);
-        executor.createBlobStoresWith((place, owner) -> BlobDirectories.create(dataDirectory, place, owner));
+        executor.createMountsWith(options.newMounts(),
+                (place, owner) -> BlobDirectories.create(dataDirectory, place, owner));
         if (executor.mountNames().isEmpty()) {
-            SharedLayers.initialize(executor, options);
+            DatabaseSetup.initialize(executor, options);
         }
         if (dataDirectory != null) {
             Relocation.run(executor, dataDirectory, ports.vfs(),
@@ -158,7 +159,8 @@ final class DatabaseBuilder {
                             ? local.fenceAtOpening().value()
                             : 0);
         }
-        SharedLayers.checkMode(executor, options.postgresMode());
+        DatabaseSetup.migrateDefinitions(served, options,
+                () -> SharedLayers.openSql(served, ports, options.tempFileBytes(), null));
         LazySql sql = own(new LazySql(() -> SharedLayers.openSql(served, ports, options.tempFileBytes(), null)));
         return new Database(shown, ports, opened, store, executor, served, sql);
     }

@@ -10,7 +10,9 @@ import io.nokv.lsm.event.EngineListener;
 import io.nokv.lsm.point.PrefixRule;
 import io.nokv.server.config.MemoryPlan;
 import io.nokv.server.config.NokvConfig;
+import io.nokv.sql.type.Dialect;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a database is opened.
@@ -21,11 +23,12 @@ import java.nio.file.Path;
  * @param mount registered when the database is new; default of SQL sessions
  * @param tempFileBytes the space for the temporary files of SQL
  * @param columnFileBytes the disk space of the column cache
- * @param postgresMode whether a new database is created in PostgreSQL mode
+ * @param unboundDialect the dialect that the opening gives to the definitions of earlier releases that have recorded none; null
+ *     leaves an earlier database without PostgreSQL mode
  * @param newMounts the settings that a new database records for its mounts
  */
 public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long trashMillis, String mount,
-        long tempFileBytes, long columnFileBytes, boolean postgresMode, MountDefaultsRecord newMounts) {
+        long tempFileBytes, long columnFileBytes, @Nullable Dialect unboundDialect, MountDefaultsRecord newMounts) {
     /**
      * The rows of a directory share what is up to its group ({@link io.nokv.fsmeta.record.Keys#groupPrefix}): five bytes, the mount's
      * number and the group's, as they are stored. A listing passes over tables that have nothing of it.
@@ -48,17 +51,11 @@ public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long
         this(engine, transactions, trashMillis, mount, tempFileBytes, NokvConfig.defaults().engine().columnFileBytes());
     }
 
-    /** Creates options without PostgreSQL mode. */
+    /** Creates options with the default settings of mounts. */
     public DatabaseOptions(EngineOptions engine, KvOptions transactions, long trashMillis, String mount,
             long tempFileBytes, long columnFileBytes) {
-        this(engine, transactions, trashMillis, mount, tempFileBytes, columnFileBytes, false);
-    }
-
-    /** Creates options without settings for new mounts. */
-    public DatabaseOptions(EngineOptions engine, KvOptions transactions, long trashMillis, String mount,
-            long tempFileBytes, long columnFileBytes, boolean postgresMode) {
-        this(engine, transactions, trashMillis, mount, tempFileBytes, columnFileBytes, postgresMode,
-                MountDefaultsRecord.NONE);
+        this(engine, transactions, trashMillis, mount, tempFileBytes, columnFileBytes, Dialect.NOKV,
+                NokvConfig.defaults().newMounts().defaults());
     }
 
     /** As configured. */
@@ -69,7 +66,7 @@ public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long
                 .withMaxOpenFiles(DescriptorBudget.ofProcess().cachedFiles());
         return new DatabaseOptions(engine, KvOptions.defaults().withRetentionMillis(config.retentionMillis()),
                 config.trashMillis(), config.mount(), config.jdbc().tempFileBytes(), config.engine().columnFileBytes(),
-                config.postgres().mode(), config.newMounts().defaults());
+                config.jdbc().dialect() == null ? Dialect.NOKV : Dialect.POSTGRESQL, config.newMounts().defaults());
     }
 
     /** At most half of the heap that this process has, which may be less than that of the server that the sizes are for. */
@@ -94,22 +91,28 @@ public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long
 
     DatabaseOptions withEngine(EngineOptions other) {
         return new DatabaseOptions(other, transactions, trashMillis, mount, tempFileBytes, columnFileBytes,
-                postgresMode, newMounts);
+                unboundDialect, newMounts);
     }
 
     /** Returns options for a server's store in {@code directory}: its files fit the size of the disk, and it has a reserve. */
     DatabaseOptions withDiskReserve(Path directory) {
         return new DatabaseOptions(engine.fittedTo(directory.toFile().getTotalSpace()).withDiskReserve(), transactions,
-                trashMillis, mount, tempFileBytes, columnFileBytes, postgresMode, newMounts);
+                trashMillis, mount, tempFileBytes, columnFileBytes, unboundDialect, newMounts);
     }
 
     DatabaseOptions withRetentionMillis(long millis) {
         return new DatabaseOptions(engine, transactions.withRetentionMillis(millis), trashMillis, mount, tempFileBytes,
-                columnFileBytes, postgresMode, newMounts);
+                columnFileBytes, unboundDialect, newMounts);
     }
 
     DatabaseOptions withTrashMillis(long millis) {
-        return new DatabaseOptions(engine, transactions, millis, mount, tempFileBytes, columnFileBytes, postgresMode,
+        return new DatabaseOptions(engine, transactions, millis, mount, tempFileBytes, columnFileBytes, unboundDialect,
+                newMounts);
+    }
+
+    /** Returns options for a command that must not migrate the SQL definitions of an earlier release. */
+    DatabaseOptions keepingDefinitions() {
+        return new DatabaseOptions(engine, transactions, trashMillis, mount, tempFileBytes, columnFileBytes, null,
                 newMounts);
     }
 
@@ -120,9 +123,9 @@ public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long
                 : this;
     }
 
-    /** Returns options with which no background work resumes, and neither trash nor history is deleted. */
+    /** Returns options with which no background work resumes, no definition is migrated, and neither trash nor history is deleted. */
     public DatabaseOptions keepingTrash() {
-        return withTrashMillis(Long.MAX_VALUE).withRetentionMillis(UNLIMITED_RETENTION_MILLIS);
+        return withTrashMillis(Long.MAX_VALUE).withRetentionMillis(UNLIMITED_RETENTION_MILLIS).keepingDefinitions();
     }
 
     /** Of what works on the store. */

@@ -44,14 +44,14 @@ public final class ReadOnlyDatabases {
         RealVfs files = new RealVfs(absolute);
         if (!DataDirectory.isNode(files)) {
             return DataDirectory.holdsDatabase(absolute) && DataDirectory.isOlder(files)
-                    ? migratedInMemory(absolute, files, options)
-                    : LocalDatabases.open(absolute, options);
+                    ? migratedInMemory(absolute, files, options.keepingDefinitions())
+                    : LocalDatabases.open(absolute, options.keepingDefinitions());
         }
         return DatabaseBuilder.build(absolute.toString(), files, builder -> {
             StoppedNode node = builder.own(StoppedNode.copy(builder.ports(), options.engine()));
             KvTxnRunner store = builder.openEngine(StoppedNode.COPY, options,
                     () -> new FixedFormat(FormatMark.read(files).migrated(false).format()));
-            Database database = builder.serve(DatabaseBuilder.Store.of(store), options);
+            Database database = builder.serve(DatabaseBuilder.Store.of(store), options.keepingDefinitions());
             database.copyWith(new StoreCopy.Source(store.kv().engine(), builder.ports(), files, StoppedNode.COPY,
                     false, () -> backupVersion(node))::copy);
             return database;
@@ -108,6 +108,6 @@ public final class ReadOnlyDatabases {
     private static Database serve(DatabaseBuilder builder, DatabaseOptions options) {
         return builder.serve(DatabaseBuilder.Store.of(
                 builder.openEngine(DataDirectory.ENGINE, options, () -> new FixedFormat(StorageFormat.NEWEST))),
-                options);
+                options.keepingDefinitions());
     }
 }

@@ -4,7 +4,6 @@ import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
-import io.nokv.fsmeta.record.settings.MountDefaultsRecord;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.server.http.StatsGroup;
@@ -55,24 +54,5 @@ public final class SharedLayers {
                 new StatsGroup("nokv_fsmeta_watch", () -> namespace.stats().watch()),
                 new StatsGroup("nokv_fsmeta_quota", () -> namespace.stats().quota()),
                 new StatsGroup("nokv_fsmeta_mount", () -> namespace.stats().mount()));
-    }
-
-    /** Stores the settings and the first mount of a new database. The mount comes last, so that a crash leaves a database that still counts as new. */
-    public static void initialize(NamespaceExecutor namespace, DatabaseOptions options) {
-        if (options.postgresMode()) {
-            namespace.enablePostgresMode();
-        }
-        if (!options.newMounts().equals(MountDefaultsRecord.NONE)) {
-            namespace.setMountDefaults(options.newMounts());
-        }
-        namespace.registerMount(options.mount());
-    }
-
-    /** Logs a warning if the configuration requests PostgreSQL mode for a database that was created without it. */
-    public static void checkMode(LocalNamespace namespace, boolean requested) {
-        if (requested && !namespace.isPostgresMode()) {
-            System.getLogger(SharedLayers.class.getName()).log(System.Logger.Level.WARNING,
-                    "postgres.mode applies only to a new database, and this one exists already; to switch it, run nokv postgres-mode");
-        }
     }
 }

@@ -65,7 +65,6 @@ public final class Doctor {
         if (runs || isNamed) {
             Server running = server.apply(config);
             found.addAll(HealthCheck.check(running));
-            found.add(SqlDefaultsCheck.check(running, config));
             found.addAll(PipelineCheck.messages(running));
             found.addAll(AclCheck.check(running));
             found.addAll(BlobCheck.check(running));
@@ -73,7 +72,6 @@ public final class Doctor {
             found.addAll(HistoryReport.check(running));
         } else {
             found.add(Finding.ok("server", "no server is running on this data directory"));
-            found.add(SqlDefaultsCheck.check(config));
             found.addAll(AclCheck.check(directory, config));
             found.addAll(BlobCheck.omitted(config, directory));
         }

@@ -21,12 +21,12 @@ public final class EmbeddedDatabases implements EmbeddedProvider {
     private static final String CANNOT_OPEN = "08001";
     private static final Map<String, DatabaseOptions> CONFIGURED = new ConcurrentHashMap<>();
 
-    /** Makes later connections to {@code directory} keep trash and history as long as {@code config} says, and create a database in its mode, because a URL cannot specify that. */
+    /** Makes later connections to {@code directory} keep trash and history as long as {@code config} says, and give new mounts its settings, because a URL cannot specify that. */
     public static void useRetentionOf(NokvConfig config, Path directory) {
         DatabaseOptions defaults = DatabaseOptions.defaults();
         CONFIGURED.put(directory.toString(), new DatabaseOptions(defaults.engine(),
                 DatabaseOptions.of(config).transactions(), config.trashMillis(), defaults.mount(),
-                defaults.tempFileBytes(), defaults.columnFileBytes(), config.postgres().mode(),
+                defaults.tempFileBytes(), defaults.columnFileBytes(), DatabaseOptions.of(config).unboundDialect(),
                 config.newMounts().defaults()));
     }
 

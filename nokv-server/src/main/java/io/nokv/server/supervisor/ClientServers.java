@@ -3,10 +3,7 @@ package io.nokv.server.supervisor;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerBuilder;
 import io.nokv.base.error.Closer;
-import io.nokv.base.error.NokvException;
 import io.nokv.base.login.FailedLogins;
-import io.nokv.base.port.Clock;
-import io.nokv.base.port.TimeLimit;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.Authenticator;
 import io.nokv.fsmeta.api.Caller;
@@ -23,15 +20,12 @@ import io.nokv.server.avatica.AvaticaListener;
 import io.nokv.server.blobs.BlobServer;
 import io.nokv.server.config.Exposure;
 import io.nokv.server.config.NokvConfig;
-import io.nokv.server.config.PostgresSection;
 import io.nokv.server.console.ConsoleClients;
 import io.nokv.server.console.Statements;
 import io.nokv.server.database.ServedDatabase;
 import io.nokv.server.http.OperatorEndpoint.Readiness;
 import io.nokv.server.http.StatsGroup;
 import io.nokv.server.log.SlowOperations;
-import io.nokv.server.metrics.Exposition;
-import io.nokv.server.metrics.Metric;
 import io.nokv.server.metrics.MountMetrics;
 import io.nokv.server.metrics.StatementMetrics;
 import io.nokv.server.tls.ServerTls;
@@ -56,17 +50,12 @@ import java.util.function.Supplier;
  * dedicated store has none of these ports, and knows its users for operators alone. Thread-safe.
  */
 public final class ClientServers {
-    private static final long MODE_WAIT_NANOS = 200_000_000L;
-
     private final String host;
     private final ServedDatabase database;
     private final Readiness readiness;
     private final Consumer<ServerBuilder<?>> grpcExtension;
     private final boolean mountNames;
-    private final NokvConfig.JdbcSection jdbcConfig;
-    private final PostgresSection postgresConfig;
     private final StatementMetrics statements = new StatementMetrics();
-    private volatile boolean isPostgresMode;
     private Statements running;
     private SlowOperations slow;
     private AccessControl access;
@@ -89,8 +78,6 @@ public final class ClientServers {
         this.host = config.listen();
         this.database = database;
         this.mountNames = config.http().mountNames();
-        this.jdbcConfig = config.jdbc();
-        this.postgresConfig = config.postgres();
     }
 
     /**
@@ -167,7 +154,6 @@ public final class ClientServers {
                 .withBodyBytes(Math.max(heap / 8, 2L * config.jdbc().maxRequestBytes()))
                 .withTls(tls == null ? null : tls.jdbc());
         MetaOptions metaDefaults = MetaOptions.defaults().withDefaultMount(config.mount())
-                .withSettings(config.jdbc().sessionDefaults())
                 .withIdleNanos(config.jdbc().idleTimeoutMillis() * 1_000_000L)
                 .withStatementTimeoutMillis(config.jdbc().statementTimeoutMillis()).withKeptFrameBytes(heap / 16)
                 .withBegunTransactions(BegunTransactions.in(database.ports().vfs()));
@@ -181,8 +167,7 @@ public final class ClientServers {
         PostgresOptions postgresOptions = PostgresOptions.defaults().withDefaultMount(config.mount())
                 .withLimits(config.jdbc().maxRequestBytes(), config.jdbc().statementTimeoutMillis())
                 .withIdleSeconds(config.jdbc().idleTimeoutMillis() / 1_000)
-                .withTls(jdbcOptions.tls())
-                .withSettings(config.postgres().sessionDefaults(config.jdbc()));
+                .withTls(jdbcOptions.tls());
         postgres = FreePort.orChosen(config.postgres().port(), PostgresOptions.DEFAULT_PORT,
                 port -> PostgresEndpoint.start(sql, postgresOptions.withAddress(new InetSocketAddress(host, port)),
                         logged("PostgreSQL", logins, false), jdbc.limits(), database.ports().scheduler(),
@@ -283,30 +268,10 @@ public final class ClientServers {
     public String metrics(boolean mounts) {
         String ofClients = areListening()
                 ? RpcMetricsText.of(grpc.metrics())
-                        + statements.text(jdbc.connectionCount() + postgres.connectionCount()) + sqlDefaults()
+                        + statements.text(jdbc.connectionCount() + postgres.connectionCount())
                         + quotas.metrics()
                 : "";
         return ofClients + (mounts ? ofMounts() : "");
-    }
-
-    /** Waits only briefly for the stored mode, because metrics must be available when the database is not. */
-    private String sqlDefaults() {
-        Clock clock = database.ports().clock();
-        long end = clock.monotonicNanos() + MODE_WAIT_NANOS;
-        boolean mode;
-        try {
-            mode = isPostgresMode
-                    || TimeLimit.within(() -> end - clock.monotonicNanos(), database.namespace()::isPostgresMode);
-        } catch (NamespaceException | NokvException _) {
-            return "";
-        }
-        isPostgresMode = mode;
-        return new Exposition()
-                .metric(Metric.SQL_DEFAULTS_INFO)
-                .sample(1, "postgres_dialect", postgresConfig.effectiveDialect(jdbcConfig, mode), "read_committed",
-                        Boolean.toString(jdbcConfig.grantsReadCommitted(mode)))
-                .metric(Metric.SQL_POSTGRES_MODE)
-                .sample(mode ? 1 : 0).toString();
     }
 
     private String ofMounts() {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag(Tier.SYSTEM)
 class HikariCpTest {
     @RegisterExtension
-    static final RunningServer SERVER = RunningServer.earlier();
+    static final RunningServer SERVER = new RunningServer();
 
     private static HikariConfig config() {
         HikariConfig config = new HikariConfig();

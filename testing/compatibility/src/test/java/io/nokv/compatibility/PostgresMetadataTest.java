@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag(Tier.SYSTEM)
 class PostgresMetadataTest {
     @RegisterExtension
-    static final RunningServer SERVER = RunningServer.earlier();
+    static final RunningServer SERVER = new RunningServer();
 
     private interface Question {
         ResultSet ask(DatabaseMetaData metadata) throws SQLException;

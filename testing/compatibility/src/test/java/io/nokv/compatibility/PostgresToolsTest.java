@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag(Tier.SYSTEM)
 class PostgresToolsTest {
     @RegisterExtension
-    static final RunningServer SERVER = RunningServer.earlier();
+    static final RunningServer SERVER = new RunningServer();
 
     private static String run(String input, String... command) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);

@@ -1,6 +1,5 @@
 package io.nokv.compatibility;
 
-import io.nokv.server.config.NokvConfig;
 import io.nokv.server.testing.LocalServer;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -18,19 +17,11 @@ final class RunningServer implements BeforeAllCallback {
             + "(INODE_OF('/data'), 'b', 20, 384, TIMESTAMP '2026-02-02 12:30:00'), "
             + "(INODE_OF('/data'), 'c', 300, 420, TIMESTAMP '2026-03-03 23:59:59.5')";
 
-    private NokvConfig config = LocalServer.config();
     private LocalServer server;
-
-    /** Returns the server for the tests of the released behavior without PostgreSQL mode. */
-    static RunningServer earlier() {
-        RunningServer earlier = new RunningServer();
-        earlier.config = LocalServer.earlierConfig();
-        return earlier;
-    }
 
     @Override
     public void beforeAll(ExtensionContext context) throws SQLException {
-        server = LocalServer.shared(context, RunningServer.class, config, _ -> {});
+        server = LocalServer.shared(context, RunningServer.class, LocalServer.config(), _ -> {});
         try (Connection c = connect()) {
             change(c, "DELETE FROM entries WHERE parent = INODE_OF('/data')");
             change(c, "DELETE FROM entries WHERE parent = INODE_OF('/')");

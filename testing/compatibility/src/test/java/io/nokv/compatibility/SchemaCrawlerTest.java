@@ -30,7 +30,7 @@ import us.fatehi.utility.datasource.MultiUseUserCredentials;
 @Tag(Tier.SYSTEM)
 class SchemaCrawlerTest {
     @RegisterExtension
-    static final RunningServer SERVER = RunningServer.earlier();
+    static final RunningServer SERVER = new RunningServer();
 
     /** Held, so that the levels stay. The tool tells its steps by the hundred, and what it can do without. */
     private static final List<Logger> QUIET = List.of(Logger.getLogger("schemacrawler"), Logger.getLogger("us.fatehi"));

@@ -105,8 +105,8 @@ public final class ClusterCommand implements Runnable {
         @Option(names = "--replicas", paramLabel = "N", converter = ReplicaCount.class, description = "The replication factor: 3 to 7, or all. Default for a new cluster: 3.")
         private Integer replicas;
 
-        @Option(names = "--project-defaults", description = "Creates a new cluster as nokv init would: in PostgreSQL mode, with inline files, and with a blob store for each mount.")
-        private boolean projectDefaults;
+        @Option(names = "--project-defaults", hidden = true, description = "States the behavior of every database.")
+        private boolean statesDefaults;
 
         Up(Terminal terminal) {
             super(terminal);
@@ -119,10 +119,9 @@ public final class ClusterCommand implements Runnable {
                         "a local cluster must have 1 to " + MAX_NODES + " nodes, not " + count);
             }
             LocalCluster cluster = cluster();
-            boolean isNew = cluster.make(count, projectDefaults);
+            boolean isNew = cluster.make(count);
             if (isNew) {
-                terminal.err().println("nokv: creating a new database"
-                        + (projectDefaults ? "" : "; for one with the settings of nokv init, use --project-defaults"));
+                terminal.err().println("nokv: creating a new database");
             }
             if (isNew && replicas == null && count > Scheduling.DEFAULT.replicas()) {
                 replicas = Scheduling.DEFAULT.replicas();

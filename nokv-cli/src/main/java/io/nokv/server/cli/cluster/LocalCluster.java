@@ -1,7 +1,6 @@
 package io.nokv.server.cli.cluster;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.nokv.fsmeta.api.Content;
 import io.nokv.proto.cluster.v1.Node;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
@@ -57,7 +56,7 @@ final class LocalCluster {
     }
 
     /** Writes configurations for {@code count} nodes, unless there is a cluster already. Returns whether it did. */
-    boolean make(int count, boolean projectDefaults) throws IOException {
+    boolean make(int count) throws IOException {
         if (Files.exists(configFile(1))) {
             return false;
         }
@@ -81,14 +80,9 @@ final class LocalCluster {
             config.put("data", folder(number).resolve("data").toString());
             config.put("jdbc", ports(jdbc.get(number - 1), jdbcReads.get(number - 1)));
             config.put("grpc", ports(grpc.get(number - 1), grpcReads.get(number - 1)));
-            Map<String, Object> postgresSection = ports(postgres.get(number - 1), postgresReads.get(number - 1));
-            postgresSection.put(projectDefaults ? "mode" : "defaults", true);
-            if (projectDefaults) {
-                config.put("newMounts", Map.of("inlineBytes", Content.MAX_INLINE_BYTES, "serveBlobs", true,
-                        "posixDefaults", true, "blobStores",
-                        Files.createDirectories(directory.resolve("blobs")).toString()));
-            }
-            config.put("postgres", postgresSection);
+            config.put("postgres", ports(postgres.get(number - 1), postgresReads.get(number - 1)));
+            config.put("newMounts",
+                    Map.of("blobStores", Files.createDirectories(directory.resolve("blobs")).toString()));
             config.put("http", Map.of("port", http.get(number - 1)));
             config.put("cluster", Map.of("node", number, "members", members));
             Files.createDirectories(folder(number));

@@ -150,20 +150,19 @@ public class ConfigArguments {
         if (choice().project() != null && !isElsewhere()) {
             requireDatabase();
         } else if (!isElsewhere()) {
-            announceCreation(terminal(), dataDirectory(), config().postgres().mode());
+            announceCreation(terminal(), dataDirectory());
         }
     }
 
     /** Reports on standard error if opening {@code directory} will create a database. */
-    public static void announceCreation(Terminal terminal, Path directory, boolean isPostgresMode) {
+    public static void announceCreation(Terminal terminal, Path directory) {
         if (DataDirectory.isVacant(directory)) {
-            terminal.err().println("nokv: " + creationNotice(directory, isPostgresMode));
+            terminal.err().println("nokv: " + creationNotice(directory));
         }
     }
 
-    public static String creationNotice(Path directory, boolean isPostgresMode) {
-        return "creating a new database in " + directory
-                + (isPostgresMode ? "" : "; for one with the recommended settings, use nokv init");
+    public static String creationNotice(Path directory) {
+        return "creating a new database in " + directory;
     }
 
     /** CommandFailure when the namespace is in no data directory, for what works on files. */

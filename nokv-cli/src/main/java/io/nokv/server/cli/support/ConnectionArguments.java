@@ -135,7 +135,7 @@ public class ConnectionArguments extends ConfigArguments {
         if (given != null) {
             Matcher file = Pattern.compile("jdbc:nokv:file:([^;:\\x00]+)(;.*)?").matcher(given);
             if (file.matches()) {
-                announceCreation(terminal(), Path.of(file.group(1)).toAbsolutePath(), false);
+                announceCreation(terminal(), Path.of(file.group(1)).toAbsolutePath());
             }
             return given;
         }

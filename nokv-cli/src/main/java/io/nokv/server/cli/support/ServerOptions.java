@@ -16,17 +16,8 @@ public final class ServerOptions {
             + "8432 is in use.")
     private Integer postgresPort;
 
-    @Option(names = "--postgres-mode", description = "Creates a new database in PostgreSQL mode. To switch an existing "
-            + "database, run nokv postgres-mode.")
-    private boolean postgresMode;
-
-    @Option(names = "--project-defaults", description = "Creates a new database as nokv init does: in PostgreSQL mode, and with inline files. Blob stores follow "
-            + "newMounts.blobStores.")
-    private boolean projectDefaults;
-
-    @Option(names = "--postgres-defaults", description = "For a database without PostgreSQL mode: the PostgreSQL port "
-            + "uses the dialect postgresql, and a request for READ COMMITTED takes effect on all ports.")
-    private boolean postgresDefaults;
+    @Option(names = {"--project-defaults", "--postgres-mode", "--postgres-defaults"}, hidden = true, description = "States the behavior of every database.")
+    private boolean[] statedDefaults;
 
     @Option(names = "--grpc-port", paramLabel = "PORT", description = "The gRPC port, or 0 for any free port. Default: 8090.")
     private Integer grpcPort;
@@ -74,13 +65,8 @@ public final class ServerOptions {
 
     /** Lays these over what file and environment say. */
     public ConfigLayers over(ConfigLayers layers) {
-        if (projectDefaults) {
-            layers.projectDefaults("flag --project-defaults");
-        }
         return layers.flag("--listen", "listen", listen).flag("--jdbc-port", "jdbc.port", jdbcPort)
                 .flag("--postgres-port", "postgres.port", postgresPort)
-                .flag("--postgres-mode", "postgres.mode", postgresMode ? true : null)
-                .flag("--postgres-defaults", "postgres.defaults", postgresDefaults ? true : null)
                 .flag("--grpc-port", "grpc.port", grpcPort).flag("--http-port", "http.port", httpPort)
                 .flag("--memory", "memoryBytes", memory).flag("--insecure", "insecure", insecure ? true : null)
                 .flag("--store", "store.url", store)

@@ -40,7 +40,6 @@ import io.nokv.fsmeta.txn.View;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -78,6 +77,7 @@ public final class Mounts {
     private final ExecutorCounters counters;
     private final ConcurrentHashMap<String, Known> known = new ConcurrentHashMap<>();
     private volatile BinaryOperator<String> blobStores = (_, _) -> "";
+    private volatile MountDefaultsRecord configured = MountDefaultsRecord.NONE;
 
     public Mounts(TxnRunner runner, Ports ports, ExecutorCounters executorCounters, Attempts attempts,
             MountSettings settings) {
@@ -289,14 +289,9 @@ public final class Mounts {
         long nowNs = ports.clock().wallNanos();
         MountRecord record = new MountRecord(Mount.State.ACTIVE, MountRecord.SCHEMA_VERSION,
                 Math.floorDiv(nowNs, 1_000_000), 0, 0, false);
-        MountDefaultsRecord defaults = defaults(txn);
+        MountDefaultsRecord defaults = completedDefaults(txn);
         MountStorage storage = defaults.storage();
-        Set<MountOption> options = new HashSet<>(defaults.options());
-        // With POSIX defaults, a file system shows each entry as its user's own, so a private mode must protect it.
-        if (options.contains(MountOption.POSIX_DEFAULTS)) {
-            options.add(MountOption.PRIVATE_FILES);
-        }
-        record = record.withOptions(options).withStorage(
+        record = record.withOptions(defaults.options()).withStorage(
                 storage.withBlobStore(blobStores.apply(storage.blobStore(), name + "-" + record.registeredAtMillis())));
         txn.insert(Keys.mount(number), record.encode());
         Topic.REGISTRY.announce(txn, Keys.SYSTEM_MOUNT);
@@ -331,7 +326,13 @@ public final class Mounts {
         }).value();
     }
 
-    public void createBlobStoresWith(BinaryOperator<String> factory) {
+    /** Returns the stored settings of new mounts, with the configured ones in place of those that an earlier release has left unset. */
+    MountDefaultsRecord completedDefaults(View view) {
+        return defaults(view).completedBy(configured);
+    }
+
+    public void createWith(MountDefaultsRecord settings, BinaryOperator<String> factory) {
+        configured = settings;
         blobStores = factory;
     }
 

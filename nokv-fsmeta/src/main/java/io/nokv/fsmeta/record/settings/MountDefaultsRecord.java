@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.ValueHeader;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -26,6 +27,32 @@ public record MountDefaultsRecord(MountStorage storage, Set<MountOption> options
 
     public MountDefaultsRecord(MountStorage storage) {
         this(storage, Set.of(), 0, 0);
+    }
+
+    /**
+     * Returns whether this record states every setting. That holds once release 0.10.0 or later has created the database,
+     * or has finalized its upgrade. Earlier releases never stored the option for private files here.
+     */
+    public boolean isComplete() {
+        return options.contains(MountOption.PRIVATE_FILES);
+    }
+
+    /** Returns these settings in the form for a database whose upgrade is not finalized. */
+    public MountDefaultsRecord incomplete() {
+        Set<MountOption> others = new HashSet<>(options);
+        others.remove(MountOption.PRIVATE_FILES);
+        return new MountDefaultsRecord(storage, others, rootUid, rootGid);
+    }
+
+    /** Returns these settings, with the options and the inline limit that an earlier release has left unset taken from {@code configured}. */
+    public MountDefaultsRecord completedBy(MountDefaultsRecord configured) {
+        if (isComplete()) {
+            return this;
+        }
+        Set<MountOption> all = new HashSet<>(options);
+        all.addAll(configured.options);
+        int inlineBytes = storage.inlineBytes() != 0 ? storage.inlineBytes() : configured.storage.inlineBytes();
+        return new MountDefaultsRecord(storage.withInlineBytes(inlineBytes), all, rootUid, rootGid);
     }
 
     public byte[] encode() {

@@ -33,6 +33,7 @@ import io.nokv.server.config.Exposure;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.BlobDirectories;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.database.DatabaseSetup;
 import io.nokv.server.database.DirectoryLeaseSetting;
 import io.nokv.server.database.MigrationFile;
 import io.nokv.server.database.Relocation;
@@ -45,6 +46,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The namespace and the users as one node serves them: on the usual ports, and on those for reads. Thread-safe. */
 public final class NodeNamespace implements AutoCloseable {
@@ -62,6 +64,8 @@ public final class NodeNamespace implements AutoCloseable {
     private final NodeExecutor readOnly;
     private final Leaders leaders;
     private final GatewayLeases gateways;
+    /** The executor that migrates definitions during its opening. The migration takes row locks, which this node may have to serve. */
+    private volatile @Nullable NamespaceExecutor migrating;
 
     public NodeNamespace(KvNode kv, NokvConfig config, Membership membership, Nodes nodes, Ports ports,
             GatewayLeases gateways) {
@@ -93,7 +97,8 @@ public final class NodeNamespace implements AutoCloseable {
         Consumer<NamespaceExecutor> prepare = opened -> {
             opened.copyWith(copies);
             opened.findBlobsWith(OpenStore::isInDirectory);
-            opened.createBlobStoresWith((place, owner) -> BlobDirectories.create(null, place, owner));
+            opened.createMountsWith(config.newMounts().defaults(),
+                    (place, owner) -> BlobDirectories.create(null, place, owner));
             opened.keepUsersWhile(cutOff);
             if (MigrationFile.isMigrated(ports.vfs())) {
                 opened.recordMigration();
@@ -110,6 +115,7 @@ public final class NodeNamespace implements AutoCloseable {
                     opened.rowLocks().connect(
                             request -> rowLocks.call(lockLeader, request, Patience.ofClient(ports, nodes::isIsolated)));
                     found(opened);
+                    migrateDefinitions(opened);
                     if (!config.cluster().isGateway()) {
                         Relocation.runOnNode(opened, directory, membership.size() == 1);
                     }
@@ -121,7 +127,7 @@ public final class NodeNamespace implements AutoCloseable {
     }
 
     private byte[] serveRowLocks(long region, long version, byte[] request) {
-        NamespaceExecutor opened = executor.ifOpen();
+        NamespaceExecutor opened = executor.ifOpen() != null ? executor.ifOpen() : migrating;
         if (opened == null) {
             throw Router.notLeader(region);
         }
@@ -134,14 +140,26 @@ public final class NodeNamespace implements AutoCloseable {
         while (opened.mountNames().isEmpty()) {
             if (kv.leadsRoot()) {
                 FirstUser.make(opened.users(), config);
-                SharedLayers.initialize(opened, DatabaseOptions.of(config));
+                DatabaseSetup.initialize(opened, DatabaseOptions.of(config));
             } else if (patience.isOver()) {
                 throw patience.failure("the cluster is still starting and has no mount yet; try again shortly");
             } else {
                 patience.pause();
             }
         }
-        SharedLayers.checkMode(opened, config.postgres().mode());
+    }
+
+    private void migrateDefinitions(NamespaceExecutor opened) {
+        DatabaseOptions options = DatabaseOptions.of(config);
+        try {
+            DatabaseSetup.migrateDefinitions(opened, options, () -> {
+                migrating = opened;
+                return SharedLayers.openSql(opened, ports, options.tempFileBytes(), null);
+            });
+        } catch (RuntimeException e) {
+            migrating = null;
+            throw e;
+        }
     }
 
     /** Makes the first user if the cluster has none. Runs on each node that starts to lead the root, for as long as it {@code leads}. */

@@ -154,7 +154,7 @@ final class PosixDefaultsTest {
                 become(1, 9, 0o22); touch("team/%1$s", 0o666)
                 become(2, 9, 0o22); print(os.access("team/%1$s", os.W_OK, effective_ids=True))
                 """;
-        try (LocalServer server = LocalServer.startEarlier(scratch.resolve("data"));
+        try (LocalServer server = LocalServer.start(scratch.resolve("data"));
                 MountedNamespace t = mount(server)) {
             python(t.mounted, "os.mkdir('team'); os.chown('team', 5, 9); os.chmod('team', 0o775);"
                     + " acl('team', (1, 7), (4, 5), (8, 7), (16, 7), (32, 5))");

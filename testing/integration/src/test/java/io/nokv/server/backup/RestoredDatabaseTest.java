@@ -264,7 +264,7 @@ class RestoredDatabaseTest {
             store.write(blob, new byte[5], 5);
         }
         CapturedRun.of("backup", path("backups"), "--data", path("original")).expect(0);
-        assertEquals("nokv: " + ConfigArguments.creationNotice(directory.resolve("other"), false) + "\n",
+        assertEquals("nokv: " + ConfigArguments.creationNotice(directory.resolve("other")) + "\n",
                 CapturedRun.of("restore", path("backups"), "--mount", MOUNT, "--to-mount", "b", "--data", path("other"))
                         .expect(0)
                         .err());

@@ -1,7 +1,6 @@
 package io.nokv.server.clients;
 
 import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.config.NokvConfig;
 import io.nokv.server.testing.LocalServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,19 +27,11 @@ final class ClientServer implements BeforeEachCallback {
     static final String ENDLESS = "SELECT count(*) FROM generate_series(1, 1000000000000000)";
     static final String WRITTEN = "SELECT name FROM entries WHERE parent = INODE_OF('/out') ORDER BY name";
 
-    private NokvConfig config = LocalServer.config();
     private LocalServer server;
-
-    /** Returns the server for the tests of the released behavior without PostgreSQL mode. */
-    static ClientServer earlier() {
-        ClientServer earlier = new ClientServer();
-        earlier.config = LocalServer.earlierConfig();
-        return earlier;
-    }
 
     @Override
     public void beforeEach(ExtensionContext context) throws SQLException {
-        server = LocalServer.shared(context, ClientServer.class, config, this::setUp);
+        server = LocalServer.shared(context, ClientServer.class, LocalServer.config(), this::setUp);
         try (Connection ada = connect("ada")) {
             execute(ada, "DELETE FROM entries WHERE parent = INODE_OF('/out')");
         }

@@ -33,7 +33,7 @@ final class EverydayValuesTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        server = LocalServer.startEarlier(directory);
+        server = LocalServer.start(directory);
     }
 
     @AfterAll

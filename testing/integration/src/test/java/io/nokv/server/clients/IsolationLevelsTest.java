@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag(Tier.SYSTEM)
 class IsolationLevelsTest {
     @RegisterExtension
-    static final ClientServer SERVER = ClientServer.earlier();
+    static final ClientServer SERVER = new ClientServer();
 
     private static final String SIZE = "SELECT size FROM files WHERE path = '/out/counter'";
     private static final String INCREMENT = "UPDATE files SET size = size + 1 WHERE path = '/out/counter'";

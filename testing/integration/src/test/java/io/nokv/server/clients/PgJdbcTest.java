@@ -34,7 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag(Tier.SYSTEM)
 class PgJdbcTest {
     @RegisterExtension
-    static final ClientServer SERVER = ClientServer.earlier();
+    static final ClientServer SERVER = new ClientServer();
 
     private static final String INSERT = "INSERT INTO entries (parent, name) VALUES (INODE_OF('/out'), ?)";
 

@@ -4,13 +4,10 @@ import static io.nokv.server.clients.ClientServer.columns;
 import static io.nokv.server.clients.ClientServer.execute;
 import static io.nokv.server.clients.ClientServer.rows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.Programs;
-import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.config.ConfigFile;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import io.nokv.testing.Tools;
@@ -26,7 +23,6 @@ import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,46 +35,12 @@ class PostgresModeClientsTest {
     private Path directory;
 
     private LocalServer start() {
-        return LocalServer.start(directory.resolve("data"),
-                ConfigFile.layers(null, directory).flag("--postgres-mode", "postgres.mode", true).config()
-                        .withPorts(null, 0, 0, 0).withPostgresPort(0));
-    }
-
-    private String nokv(String... arguments) {
-        return CapturedRun
-                .of(Stream.concat(Stream.of(arguments), Stream.of("--data", directory.resolve("data").toString()))
-                        .toArray(String[]::new))
-                .expect(0).out();
+        return LocalServer.start(directory.resolve("data"));
     }
 
     private static String url(LocalServer server) {
         return "jdbc:postgresql://" + server.postgresAddress()
                 + "/default?user=ada&connectTimeout=0&sslResponseTimeout=600000";
-    }
-
-    @Test
-    void theCommandReportsThatItHasCreatedADatabase() {
-        String data = directory.resolve("data").toString();
-        String first = CapturedRun.of("postgres-mode", "--enable", "--data", data).expect(0).err();
-        assertTrue(first.contains("creating a new database in " + data), first);
-        assertEquals("", CapturedRun.of("postgres-mode", "--data", data).expect(0).err());
-    }
-
-    @Test
-    void onlyTheCommandSwitchesAnExistingDatabase() {
-        nokv("mount", "register", "earlier");
-        assertTrue(nokv("postgres-mode").contains("BEGIN means READ COMMITTED"));
-        try (LocalServer server = start()) {
-            assertFalse(server.database().namespace().isPostgresMode());
-        }
-        nokv("postgres-mode", "--enable");
-        assertEquals("PostgreSQL mode is on.", nokv("postgres-mode").strip());
-        String out = nokv("sql", "-e",
-                "CREATE TABLE snapshots AS SELECT timestamptz '2026-01-01 00:00:00.123456' AS t; BEGIN; SHOW transaction_isolation; TABLE snapshots");
-        assertTrue(out.contains("read committed") && out.contains("00:00:00.123456"), out);
-        nokv("snapshot", "list");
-        nokv("user", "list");
-        nokv("fsck");
     }
 
     @Test

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag(Tier.SYSTEM)
 class SessionCommandsTest {
     @RegisterExtension
-    static final ClientServer SERVER = ClientServer.earlier();
+    static final ClientServer SERVER = new ClientServer();
 
     private static String insert(String name) {
         return "INSERT INTO files (path) VALUES ('/out/" + name + "')";

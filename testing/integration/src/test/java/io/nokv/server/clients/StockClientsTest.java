@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag(Tier.SYSTEM)
 class StockClientsTest {
     @RegisterExtension
-    static final ClientServer SERVER = ClientServer.earlier();
+    static final ClientServer SERVER = new ClientServer();
 
     private static final String SCRIPTS = "testing/integration/src/test/resources/io/nokv/server/clients/";
     private static final String ALL_STEPS = "connect pool reflect read write savepoint typo cancel";

@@ -29,7 +29,7 @@ import org.postgresql.copy.CopyManager;
 @Tag(Tier.SYSTEM)
 class SystemCatalogTest {
     @RegisterExtension
-    static final ClientServer SERVER = ClientServer.earlier();
+    static final ClientServer SERVER = new ClientServer();
 
     private Connection root;
     private Connection bob;

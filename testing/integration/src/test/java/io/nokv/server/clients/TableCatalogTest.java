@@ -34,7 +34,7 @@ import org.postgresql.util.ServerErrorMessage;
 @Tag(Tier.SYSTEM)
 class TableCatalogTest {
     @RegisterExtension
-    static final ClientServer SERVER = ClientServer.earlier();
+    static final ClientServer SERVER = new ClientServer();
 
     private Connection ada;
     private Connection bob;

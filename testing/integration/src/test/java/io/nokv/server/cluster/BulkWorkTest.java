@@ -129,7 +129,7 @@ final class BulkWorkTest {
     @Test
     void bulkWorkStaysWithinItsBudgets() throws Throwable {
         // The budgets are for each row. READ COMMITTED would add a fixed number of reads for its row locks.
-        try (LocalServer server = LocalServer.startEarlier(directory);
+        try (LocalServer server = LocalServer.start(directory);
                 Connection connection = DriverManager
                         .getConnection("jdbc:postgresql://" + server.postgresAddress() + "/default");
                 Statement sql = connection.createStatement()) {

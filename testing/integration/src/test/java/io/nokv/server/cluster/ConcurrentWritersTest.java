@@ -59,7 +59,7 @@ final class ConcurrentWritersTest {
 
     @Test
     void onASingleServer() throws Exception {
-        try (LocalServer server = LocalServer.startEarlier(directory)) {
+        try (LocalServer server = LocalServer.start(directory)) {
             add(server.jdbcAddress(), server.postgresAddress());
             check();
         }
@@ -68,7 +68,7 @@ final class ConcurrentWritersTest {
     @Test
     @Tag(Tier.CLUSTER)
     void inACluster() throws Exception {
-        try (TestCluster cluster = TestCluster.earlier(directory)) {
+        try (TestCluster cluster = new TestCluster(directory)) {
             cluster.leader();
             MountCuts.spread(cluster, "default", 3);
             cluster.running().forEach(node -> add(node.jdbcAddress(), node.postgresAddress()));

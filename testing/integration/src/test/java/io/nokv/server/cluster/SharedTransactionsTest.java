@@ -69,7 +69,7 @@ class SharedTransactionsTest {
 
     @BeforeAll
     static void start() throws SQLException {
-        cluster = TestCluster.earlier(directory);
+        cluster = new TestCluster(directory);
         try (Connection c = connect("default"); Statement s = c.createStatement()) {
             s.execute("INSERT INTO nokv.mounts (mount) VALUES ('a'), ('b')");
         }

@@ -50,7 +50,7 @@ class SqlAtEveryNodeTest {
 
     @BeforeAll
     static void start() {
-        cluster = TestCluster.earlier(directory);
+        cluster = new TestCluster(directory);
     }
 
     @AfterAll

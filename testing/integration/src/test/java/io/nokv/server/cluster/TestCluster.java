@@ -68,12 +68,6 @@ public final class TestCluster implements AutoCloseable {
         startAll();
     }
 
-    /** Starts three nodes with {@link LocalServer#earlierConfig}. */
-    public static TestCluster earlier(Path directory) {
-        return new TestCluster(directory,
-                config -> LocalServer.earlierConfig().withPorts(null, config.jdbc().port(), config.grpc().port(), 0));
-    }
-
     /** Starts three nodes whose links can be {@linkplain #cut cut}. */
     static TestCluster withLinks(Path directory) {
         return new TestCluster(directory, NODES, config -> config, true).startAll();

@@ -129,7 +129,7 @@ class ConsoleBenchmarkTest {
         Path list = directory.resolve("list.csv");
         writeList(list);
         try (ChildProcess server = new ChildProcess(Jvm.nokv().withTuning(List.of("-Xmx2g")).command("server", "--data",
-                directory.resolve("data").toString(), "--project-defaults", "--jdbc-port", "0", "--grpc-port", "0",
+                directory.resolve("data").toString(), "--jdbc-port", "0", "--grpc-port", "0",
                 "--http-port", "0", "--postgres-port", "0"), directory.resolve("server.log"))) {
             CapturedRun.of("load", list.toString(), "--path", "/data", "--addr", server.address("grpc")).expect(0);
             System.out.println("The server was busy for " + awaitIdle(server) + " s after the load.");

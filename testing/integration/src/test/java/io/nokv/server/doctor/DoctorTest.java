@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.config.ConfigFile;
-import io.nokv.server.config.NokvConfig;
 import io.nokv.server.doctor.Finding.Severity;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
@@ -59,13 +58,6 @@ class DoctorTest {
         found(Severity.PROBLEM, "70 ms", DiskCheck.sync(all(70_000_000), false));
         found(Severity.PROBLEM, "no disk is that fast", DiskCheck.sync(all(2_000), false));
         found(Severity.OK, "2 µs", DiskCheck.sync(all(2_000), true));
-    }
-
-    @Test
-    void aPlainServerIsPointedToTheOption() {
-        Finding finding = SqlDefaultsCheck.check(NokvConfig.defaults());
-        found(Severity.WARNING, "READ COMMITTED is ignored", finding);
-        assertTrue(finding.advice().contains("nokv postgres-mode"), finding.toString());
     }
 
     @Test

@@ -22,7 +22,7 @@ import org.postgresql.PGConnection;
 final class CopyConflictsTest {
     @Test
     void filesDoNotFollowADirectoryThatWasMoved(@TempDir Path directory) throws SQLException, IOException {
-        try (LocalServer server = LocalServer.startEarlier(directory)) {
+        try (LocalServer server = LocalServer.start(directory)) {
             String url = "jdbc:postgresql://" + server.postgresAddress() + "/default";
             try (Connection copying = DriverManager.getConnection(url);
                     Connection other = DriverManager.getConnection(url);

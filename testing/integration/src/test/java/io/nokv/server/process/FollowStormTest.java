@@ -176,8 +176,7 @@ class FollowStormTest {
             if (server[0] != null) {
                 server[0].kill();
             }
-            server[0] = ServerProcess.ready(ServerProcess.command(directory.resolve("server.log"), "server",
-                    "--project-defaults", "--data",
+            server[0] = ServerProcess.ready(ServerProcess.command(directory.resolve("server.log"), "server", "--data",
                     directory.resolve("data").toString(), "--grpc-port", String.valueOf(ports.get(0)), "--jdbc-port",
                     String.valueOf(ports.get(1)), "--http-port", "0", "--postgres-port", "0"));
         };

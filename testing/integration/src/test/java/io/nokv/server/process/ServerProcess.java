@@ -37,7 +37,7 @@ public final class ServerProcess extends ChildProcess {
         return ready(
                 command(log, Stream
                         .concat(Stream.of("server", "--data", data.toString(), "--jdbc-port", "0", "--grpc-port", "0",
-                                "--http-port", "0", "--postgres-port", "0", "--project-defaults"), Stream.of(options))
+                                "--http-port", "0", "--postgres-port", "0"), Stream.of(options))
                         .toArray(String[]::new)));
     }
 
@@ -45,7 +45,7 @@ public final class ServerProcess extends ChildProcess {
     public static ServerProcess within(long memoryBytes, Path data, Path log) throws IOException {
         return ready(new ServerProcess(budgeted(memoryBytes).command("server", "--memory", Long.toString(memoryBytes),
                 "--data", data.toString(), "--jdbc-port", "0", "--grpc-port", "0", "--http-port", "0",
-                "--postgres-port", "0", "--project-defaults"), log));
+                "--postgres-port", "0"), log));
     }
 
     /** Starts a server as {@link #within} does, with a limit on its file descriptors. Does not wait until it is ready. */

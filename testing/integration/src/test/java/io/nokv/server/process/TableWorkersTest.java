@@ -120,7 +120,7 @@ class TableWorkersTest {
         HeldPorts ports = new HeldPorts(2);
         opened.register(ports);
         listenAt(List.of(ports.get(0)), List.of(ports.get(1)));
-        String[] command = Stream.concat(Stream.of("server", "--project-defaults", "--data",
+        String[] command = Stream.concat(Stream.of("server", "--data",
                 directory.resolve("data").toString(),
                 "--grpc-port", String.valueOf(ports.get(0)), "--jdbc-port", String.valueOf(ports.get(1)), "--http-port",
                 "0", "--postgres-port", "0"), Stream.of(options)).toArray(String[]::new);

@@ -31,7 +31,7 @@ class WatchRestartTest {
 
     private ServerProcess start(HeldPorts ports) throws IOException {
         Path log = directory.resolve("log");
-        return ServerProcess.ready(ServerProcess.command(log, "server", "--project-defaults", "--data",
+        return ServerProcess.ready(ServerProcess.command(log, "server", "--data",
                 directory.resolve("data").toString(),
                 "--jdbc-port", "0", "--http-port", "0", "--grpc-port", Integer.toString(ports.get(0))));
     }

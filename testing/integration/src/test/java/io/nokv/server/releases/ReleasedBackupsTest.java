@@ -91,7 +91,7 @@ final class ReleasedBackupsTest {
     @MethodSource("releases")
     void aServerWhoseUpgradeIsNotFinalized(Release release) throws Exception {
         DataDirectoryRecipe.unpack("nokv-7", shell.cd("data").directory());
-        try (LocalServer server = LocalServer.startEarlier(shell.file("data"))) {
+        try (LocalServer server = LocalServer.start(shell.file("data"))) {
             check(release, server.grpcAddress(), StorageFormat.OLDEST);
         }
     }

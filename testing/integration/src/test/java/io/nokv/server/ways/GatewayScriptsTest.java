@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 class GatewayScriptsTest extends EveryScriptTest {
     @Override
     ShuffledCluster startCluster(Path in) {
-        TestCluster nodes = TestCluster.withGateway(TestCluster.earlier(in), 5);
+        TestCluster nodes = TestCluster.withGateway(new TestCluster(in), 5);
         return new ShuffledCluster(nodes.storeAddresses(), nodes.readyLine(), nodes::awaitSpread, nodes::close);
     }
 }

@@ -91,7 +91,7 @@ final class ReleasedScriptsTest {
     @Tag(Tier.CLUSTER)
     void theScriptOfTheDrivers(@TempDir Path directory) throws Exception {
         Differences differences = new Differences(Differences.Kind.DRIVER);
-        LocalServer server = LocalServer.startEarlier(directory.resolve("data"));
+        LocalServer server = LocalServer.start(directory.resolve("data"));
         LocalKv kv = ((KvTxnRunner) server.database().store()).kv();
         // The script reads version 5, which the first round of garbage collection would discard, whatever the retention period is.
         try (OpenWay open = OpenWay.planted("jdbc:nokv://" + server.jdbcAddress() + "/default",

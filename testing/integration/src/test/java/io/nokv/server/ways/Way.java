@@ -42,12 +42,12 @@ enum Way {
                 yield OpenWay.planted("jdbc:nokv:mem:" + directory, lease.database().namespace(), lease::close);
             }
             case CLUSTER -> {
-                TestCluster cluster = TestCluster.earlier(directory);
+                TestCluster cluster = new TestCluster(directory);
                 ClusterNode node = cluster.follower();
                 yield OpenWay.planted(url(node.jdbcAddress()), node.grpcAddress(), cluster::close);
             }
             case OURS, STOCK_JSON, STOCK_PROTOBUF -> {
-                LocalServer server = LocalServer.startEarlier(directory);
+                LocalServer server = LocalServer.start(directory);
                 yield OpenWay.planted(url(server.jdbcAddress()), server.database().namespace(), server::close);
             }
         };

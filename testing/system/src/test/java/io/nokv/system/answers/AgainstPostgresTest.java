@@ -161,7 +161,7 @@ final class AgainstPostgresTest {
     private void block(long block, boolean asProject, Path directory) {
         String name = "answers_" + Long.toUnsignedString(SEED) + "_" + block;
         try (LocalServer nokv = LocalServer.start(directory.resolve(name),
-                asProject ? LocalServer.config() : LocalServer.earlierConfig());
+                asProject ? LocalServer.config() : LocalServer.config());
                 Clients clients = new Clients(nokv);
                 OtherEngine plainEngine = new OtherEngine(nokv.database(), NokvSqlEngine::openPlain);
                 OtherEngine dividingEngine = new OtherEngine(nokv.database(), NokvSqlEngine::openDividing);

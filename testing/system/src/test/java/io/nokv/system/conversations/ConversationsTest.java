@@ -63,7 +63,7 @@ final class ConversationsTest {
     static void start(@TempDir Path directory) throws IOException {
         assumeTrue(PostgresServer.hasBinaries(), "PostgreSQL's binaries are there for Linux on x86-64 only");
         QUIET.forEach(logger -> logger.setLevel(Level.SEVERE));
-        nokv = LocalServer.startEarlier(directory);
+        nokv = LocalServer.start(directory);
         postgres = PostgresServer.start(SourceTree.resolve("testing/system/target/postgres-conversations"),
                 Map.of("fsync", "off",
                         "shared_buffers", "16MB", "timezone", "UTC", "log_min_messages", "fatal", "search_path", "nokv",

@@ -53,7 +53,7 @@ final class OrderAndEvaluationTest {
         // As in production: Calcite has assertions that its own rewritings break.
         ClassLoader.getSystemClassLoader().setPackageAssertionStatus("org.apache.calcite", false);
         RandomExpressionsTest.QUIET.forEach(logger -> logger.setLevel(Level.SEVERE));
-        server = LocalServer.startEarlier(directory);
+        server = LocalServer.start(directory);
         reference = PostgresServer.start(
                 SourceTree.resolve("testing/system/target/postgres-order-" + ProcessHandle.current().pid()),
                 Map.of("fsync", "off", "shared_buffers", "16MB", "jit", "off", "log_min_messages", "fatal"));

@@ -83,7 +83,7 @@ final class RandomTablesTest {
         // As in production: Calcite has assertions that its own rewritings break.
         ClassLoader.getSystemClassLoader().setPackageAssertionStatus("org.apache.calcite", false);
         RandomExpressionsTest.QUIET.forEach(logger -> logger.setLevel(Level.SEVERE));
-        try (LocalServer server = inPostgresMode ? LocalServer.start(directory) : LocalServer.startEarlier(directory);
+        try (LocalServer server = inPostgresMode ? LocalServer.start(directory) : LocalServer.start(directory);
                 PostgresServer reference = PostgresServer.start(
                         SourceTree.resolve("testing/system/target/postgres-tables-" + ProcessHandle.current().pid()),
                         Map.of("fsync", "off", "shared_buffers", "16MB", "jit", "off", "log_min_messages", "fatal"))) {
