@@ -2,6 +2,7 @@ package sqlline;
 
 import java.io.PrintStream;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,19 @@ public abstract class ExtensibleSqlLine extends SqlLine {
 
     /** Returns whether a table that is too wide for the terminal is printed vertically. */
     protected abstract boolean fitsTables();
+
+    /** Returns the metadata that commands such as {@code !tables} print. */
+    protected abstract DatabaseMetaData catalogOf(Connection connection) throws SQLException;
+
+    @Override
+    final DatabaseMetaData getDatabaseMetaData() {
+        Connection current = currentConnection();
+        try {
+            return current == null ? super.getDatabaseMetaData() : catalogOf(current);
+        } catch (SQLException e) {
+            throw new IllegalStateException(e.getMessage(), e);
+        }
+    }
 
     @Override
     final void dispatch(String input, DispatchCallback callback) {

@@ -75,7 +75,7 @@ final class Batch<T> {
             return false;
         }
         client.pendingAbort().clear();
-        return client.reportsStatus();
+        return true;
     }
 
     private long[] executeInParts(CallOptions options, long startNanos,

@@ -7,10 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import org.apache.calcite.avatica.ColumnMetaData;
-import org.apache.calcite.avatica.Meta;
 import org.jspecify.annotations.Nullable;
 
 /** A query of pg_catalog that is being built. A null argument of {@link java.sql.DatabaseMetaData} adds no condition. */
@@ -83,19 +80,14 @@ final class CatalogQuery {
         List<ColumnMetaData> columns = new ArrayList<>();
         for (String column : layout.strip().split("\\s+", -1)) {
             String[] parts = column.split(":", -1);
-            columns.add(ArrayRows.textColumn(columns.size(), parts[0], parts.length == 1 ? "varchar" : parts[1]));
+            columns.add(TextLists.column(columns.size(), parts[0], parts.length == 1 ? "varchar" : parts[1]));
         }
         List<Object> texts = new ArrayList<>();
         for (@Nullable
         Object[] row : rows) {
-            texts.add(Arrays.stream(row).map(CatalogQuery::text).toList());
+            texts.add(Arrays.stream(row).map(TextLists::text).toList());
         }
-        return connection.result(new Meta.Signature(columns, "", List.of(), Map.of(), Meta.CursorFactory.LIST,
-                Meta.StatementType.SELECT), texts);
-    }
-
-    private static @Nullable String text(@Nullable Object value) {
-        return value instanceof Boolean flag ? flag ? "t" : "f" : Objects.toString(value, null);
+        return connection.result(TextLists.signature(columns), texts);
     }
 
     static @Nullable Object[] row(@Nullable Object... values) {

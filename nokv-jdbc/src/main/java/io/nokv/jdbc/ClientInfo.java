@@ -4,14 +4,11 @@ import java.sql.ClientInfoStatus;
 import java.sql.ResultSet;
 import java.sql.SQLClientInfoException;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLWarning;
-import java.sql.Statement;
-import java.util.List;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
-import org.apache.calcite.avatica.Meta;
 import org.jspecify.annotations.Nullable;
 
 /** The client information of a connection. As in pgJDBC, its only property is the setting {@code application_name}. Thread-safe. */
@@ -30,7 +27,7 @@ final class ClientInfo {
         try {
             connection.checkOpen();
             if (APPLICATION_NAME.equals(name)) {
-                setApplicationName(Objects.requireNonNullElse(value, ""));
+                Errors.call(() -> connection.client().applicationName(Objects.requireNonNullElse(value, "")));
             } else {
                 warnOfUnknown(name);
             }
@@ -54,40 +51,16 @@ final class ClientInfo {
         warnings.add("client information " + name + " is ignored; only " + APPLICATION_NAME + " is supported");
     }
 
-    private void setApplicationName(String value) throws SQLException {
-        if (Errors.call(() -> connection.client().applicationName(value)) == null) {
-            try (Statement statement = connection.createStatement()) {
-                statement.execute("SET application_name = '" + value.replace("'", "''") + "'");
-            }
-        }
-    }
-
     /** Returns null for an unknown property. */
     @Nullable
     String get(String name) throws SQLException {
         connection.checkOpen();
-        if (!APPLICATION_NAME.equals(name)) {
-            return null;
-        }
-        String value = Errors.call(() -> connection.client().applicationName(null));
-        if (value != null) {
-            return value;
-        }
-        try (Statement statement = connection.createStatement();
-                ResultSet shown = statement.executeQuery("SHOW application_name")) {
-            return shown.next() ? shown.getString(1) : null;
-        } catch (SQLFeatureNotSupportedException e) {
-            // Servers before release 0.4.0 have no settings.
-            return null;
-        }
+        return APPLICATION_NAME.equals(name) ? Errors.call(() -> connection.client().applicationName(null)) : null;
     }
 
     Properties getAll() throws SQLException {
         Properties all = new Properties();
-        String value = get(APPLICATION_NAME);
-        if (value != null) {
-            all.setProperty(APPLICATION_NAME, value);
-        }
+        all.setProperty(APPLICATION_NAME, get(APPLICATION_NAME));
         return all;
     }
 
@@ -102,13 +75,7 @@ final class ClientInfo {
 
     /** Returns the result of {@link java.sql.DatabaseMetaData#getClientInfoProperties}. */
     ResultSet describe() throws SQLException {
-        Meta.Signature signature = new Meta.Signature(
-                List.of(ArrayRows.column(0, "NAME", ArrayElementType.VARCHAR, "VARCHAR"),
-                        ArrayRows.column(1, "MAX_LEN", ArrayElementType.INTEGER, "INTEGER"),
-                        ArrayRows.column(2, "DEFAULT_VALUE", ArrayElementType.VARCHAR, "VARCHAR"),
-                        ArrayRows.column(3, "DESCRIPTION", ArrayElementType.VARCHAR, "VARCHAR")),
-                "", List.of(), Map.of(), Meta.CursorFactory.LIST, Meta.StatementType.SELECT);
-        return connection.result(signature,
-                List.of(List.of(APPLICATION_NAME, Integer.MAX_VALUE, "", "The setting application_name")));
+        return CatalogQuery.result(connection, "NAME MAX_LEN:int4 DEFAULT_VALUE DESCRIPTION", Collections.singletonList(
+                CatalogQuery.row(APPLICATION_NAME, Integer.MAX_VALUE, "", "The setting application_name")));
     }
 }

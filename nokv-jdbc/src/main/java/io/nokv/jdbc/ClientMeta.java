@@ -1,9 +1,7 @@
 package io.nokv.jdbc;
 
 import java.net.SocketTimeoutException;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -50,8 +48,6 @@ final class ClientMeta extends MetaImpl {
     private final PendingAbort pendingAbort = new PendingAbort();
     /** Keeps the statements of other threads out of the transaction of a {@link MultiStatement} or a {@link Batch}. */
     private final ReentrantLock changeLock = new ReentrantLock();
-    /** Null until it is needed. */
-    private volatile Boolean reportsStatus;
     private volatile DatabaseLink link;
     private volatile SessionCache cache = new SessionCache();
     private volatile Map<DatabaseProperty, Object> databaseProperties;
@@ -220,45 +216,29 @@ final class ClientMeta extends MetaImpl {
         return link.cancel(h.connectionId, runningParts.getOrDefault(h.id, h.id));
     }
 
-    /** Returns the status of the session, or null from a server before release 0.8.0. */
     SessionStatus status() {
         List<?> row = sessionCall("nokv:session", null);
-        reportsStatus = row != null;
-        if (row == null) {
-            return null;
-        }
         return new SessionStatus((Boolean) row.get(0), (Boolean) row.get(1), (Boolean) row.get(2),
                 ZoneId.of((String) row.get(3)), (String) row.get(4));
     }
 
-    /** Returns whether the server reports the status of a session. Such a server also keeps the keys of a batch. */
-    boolean reportsStatus() {
-        Boolean known = reportsStatus;
-        return known != null ? known : status() != null;
+    /** Returns whether the server knows the request for the mount, which release 0.9.0 has added. */
+    boolean reportsMount() {
+        return sessionCall("nokv:mount", null) != null;
     }
 
     /**
-     * Returns the setting {@code application_name}, or null from a server before release 0.8.0, which ignores the request.
+     * Returns the setting {@code application_name}.
      *
      * @param replacement the value to set first, or null
      */
     String applicationName(String replacement) {
         // The prefix distinguishes an empty name from none.
-        List<?> row = sessionCall("nokv:application-name", replacement == null ? null : "=" + replacement);
-        return row == null ? null : (String) row.get(0);
+        return (String) sessionCall("nokv:application-name", replacement == null ? null : "=" + replacement).get(0);
     }
 
-    /** Returns the session's mount. Only a server of release 0.8.0 needs a query for it, which can begin a transaction. */
-    String mount() throws SQLException {
-        List<?> row = sessionCall("nokv:mount", null);
-        if (row != null) {
-            return (String) row.get(0);
-        }
-        try (Statement query = connection.createStatement();
-                ResultSet result = query.executeQuery("SELECT current_database()")) {
-            result.next();
-            return result.getString(1);
-        }
+    String mount() {
+        return (String) sessionCall("nokv:mount", null).get(0);
     }
 
     /** Opens the transaction of a text with several statements, unless one is open. Returns whether the text has its own, which the driver must end. */
@@ -373,10 +353,10 @@ final class ClientMeta extends MetaImpl {
         return true;
     }
 
-    /** Returns null for a single statement, and for an earlier server, which then rejects the text. */
+    /** Returns null for a single statement. */
     private MultiStatement multiStatement(String sql) {
         List<String> statements = MultiStatement.split(sql);
-        return statements.isEmpty() || !reportsStatus() ? null : new MultiStatement(this, statements);
+        return statements.isEmpty() ? null : new MultiStatement(this, statements);
     }
 
     /** Executes several statements. Each takes as many of the values as it has parameters. */
@@ -568,7 +548,7 @@ final class ClientMeta extends MetaImpl {
         }
         rows.forEach(ClientMeta::requireAll);
         GeneratedKeys keys = keys(statement(h));
-        boolean hasKeys = keys != null && keys.areOfBatches() && !h.signature.columns.isEmpty();
+        boolean hasKeys = keys != null && !h.signature.columns.isEmpty();
         List<Object> keyRows = new ArrayList<>();
         ExecuteBatchResult result = executeBatch(h, Batch.ofRows(this, rows), (part, options) -> {
             long[] counts = callStatement(options,
@@ -667,12 +647,8 @@ final class ClientMeta extends MetaImpl {
     @Override
     public MetaResultSet getCrossReference(ConnectionHandle ch, String parentCatalog, String parentSchema,
             String parentTable, String foreignCatalog, String foreignSchema, String foreignTable) {
-        MetaResultSet keys = getTables(ch, parentTable, Pat.of(foreignSchema == null ? parentSchema : foreignSchema),
+        return getTables(ch, parentTable, Pat.of(foreignSchema == null ? parentSchema : foreignSchema),
                 Pat.of(foreignTable), List.of("nokv:foreign-keys"));
-        // A server before release 0.6.0 has no foreign keys, and returns an empty list of tables.
-        return keys.signature.columns.get(0).columnName.equals("PKTABLE_CAT")
-                ? keys
-                : super.getImportedKeys(ch, foreignCatalog, foreignSchema, foreignTable);
     }
 
     /** A table is in no catalog, so this is where the server looks for {@code unique}. */
@@ -687,11 +663,9 @@ final class ClientMeta extends MetaImpl {
         return getTables(ch, catalog, schema, name, List.of("nokv:functions"));
     }
 
-    /** Sends the pattern of the columns in place of the catalog. A server before release 0.8.0 returns an empty list of tables. */
+    /** Sends the pattern of the columns in place of the catalog. */
     @Override
     public MetaResultSet getPseudoColumns(ConnectionHandle ch, String catalog, Pat schema, Pat table, Pat column) {
-        return reportsStatus()
-                ? getTables(ch, column.s, schema, table, List.of("nokv:pseudo-columns"))
-                : super.getPseudoColumns(ch, catalog, schema, table, column);
+        return getTables(ch, column.s, schema, table, List.of("nokv:pseudo-columns"));
     }
 }

@@ -6,7 +6,6 @@ import java.io.Reader;
 import java.io.StringReader;
 import java.math.BigDecimal;
 import java.net.URL;
-import java.nio.charset.StandardCharsets;
 import java.sql.Array;
 import java.sql.Blob;
 import java.sql.Clob;
@@ -23,7 +22,6 @@ import java.util.AbstractList;
 import java.util.Calendar;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import org.apache.calcite.avatica.util.Cursor;
 import org.joou.UByte;
 import org.joou.UInteger;
@@ -75,25 +73,6 @@ final class ColumnAccessor implements Cursor.Accessor {
         }
     }
 
-    /** Converts the text of a value for which Avatica has no conversion. */
-    private <T> T fromText(Function<String, T> conversion, T ifNull, Exception unsupported) throws SQLException {
-        Object value = getObject();
-        if (value == null) {
-            return ifNull;
-        }
-        if (value instanceof byte[]) {
-            throw refusal(unsupported);
-        }
-        try {
-            return conversion.apply(owner.getString(number));
-        } catch (ArithmeticException e) {
-            throw new SQLDataException(
-                    "column " + number + ": value " + value + " is out of range for the requested type", "22003", e);
-        } catch (IllegalArgumentException e) {
-            throw refusal(unsupported);
-        }
-    }
-
     private void requireValue() throws SQLException {
         owner.requireValue(number);
     }
@@ -119,12 +98,7 @@ final class ColumnAccessor implements Cursor.Accessor {
 
     @Override
     public boolean getBoolean() throws SQLException {
-        requireValue();
-        try {
-            return column.getBoolean();
-        } catch (SQLException | RuntimeException e) {
-            return fromText(TextValues::toBoolean, false, e);
-        }
+        return read(Cursor.Accessor::getBoolean);
     }
 
     @Override
@@ -159,12 +133,7 @@ final class ColumnAccessor implements Cursor.Accessor {
 
     @Override
     public long getLong() throws SQLException {
-        requireValue();
-        try {
-            return column.getLong();
-        } catch (SQLException | RuntimeException e) {
-            return fromText(TextValues::toLong, 0L, e);
-        }
+        return read(Cursor.Accessor::getLong);
     }
 
     @Override
@@ -179,22 +148,12 @@ final class ColumnAccessor implements Cursor.Accessor {
 
     @Override
     public double getDouble() throws SQLException {
-        requireValue();
-        try {
-            return column.getDouble();
-        } catch (SQLException | RuntimeException e) {
-            return fromText(Double::valueOf, 0.0, e);
-        }
+        return read(Cursor.Accessor::getDouble);
     }
 
     @Override
     public BigDecimal getBigDecimal() throws SQLException {
-        requireValue();
-        try {
-            return column.getBigDecimal();
-        } catch (SQLException | RuntimeException e) {
-            return fromText(TextValues::toDecimal, null, e);
-        }
+        return read(Cursor.Accessor::getBigDecimal);
     }
 
     @Override
@@ -204,12 +163,7 @@ final class ColumnAccessor implements Cursor.Accessor {
 
     @Override
     public byte[] getBytes() throws SQLException {
-        requireValue();
-        try {
-            return column.getBytes();
-        } catch (SQLException | RuntimeException e) {
-            return fromText(text -> text.getBytes(StandardCharsets.UTF_8), null, e);
-        }
+        return read(Cursor.Accessor::getBytes);
     }
 
     @Override

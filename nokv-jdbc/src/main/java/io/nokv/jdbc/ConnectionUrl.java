@@ -1,5 +1,6 @@
 package io.nokv.jdbc;
 
+import java.io.File;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -23,12 +24,19 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
     static final String PREFIX = "jdbc:nokv:";
     static final int DEFAULT_PORT = 8765;
 
-    /** Known names, as documented in {@link NokvDriver}. */
+    /** The names that {@link NokvDriver} documents. */
     static final Set<String> NAMES = Set.of("user", "password", "passwordFile", "tokenFile", "mount", "timeZone",
-            "statementTimeoutMillis", "maxStalenessMillis", "dialect", "snapshot", "snapshotViews", "compatibility",
-            "metadata",
-            "connectTimeoutMillis", "networkTimeoutMillis", "fetchSize", "ssl", "sslmode", "sslrootcert", "sslcert",
-            "sslkey");
+            "statementTimeoutMillis", "maxStalenessMillis", "snapshot", "snapshotViews", "connectTimeoutMillis",
+            "networkTimeoutMillis", "fetchSize", "ssl", "sslmode", "sslrootcert", "sslcert", "sslkey");
+
+    /** The properties that can only state the driver's behavior, with the upgrade step for any other value. */
+    private static final Map<String, String> FIXED = Map.of(
+            "compatibility", "the driver always behaves as pgJDBC does. Remove the property, and set a savepoint"
+                    + " before each statement whose error the transaction must survive",
+            "metadata", "the driver always describes tables and results as pgJDBC does. Remove the property, and"
+                    + " pass lower-case names and the schema public or nokv to DatabaseMetaData",
+            "dialect", "every session has PostgreSQL's dialect. Remove the property, and adapt the queries as the"
+                    + " release notes of 0.10.0 describe");
 
     static boolean accepts(String url) {
         return url != null && url.startsWith(PREFIX);
@@ -93,16 +101,28 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
 
     private static ConnectionUrl embedded(String url, String kind, String rest, Properties info) throws SQLException {
         Map<String, String> properties = new LinkedHashMap<>();
-        int end = rest.indexOf(';');
+        int end = indexOfAny(rest, "?;");
         String target = end < 0 ? rest : rest.substring(0, end);
-        if (end >= 0) {
-            readProperties(url, rest.substring(end + 1), ";", false, properties);
-        }
         if (target.isEmpty()) {
             throw bad(url, kind.equals("file") ? "the directory is missing" : "the name is missing");
         }
+        if (end >= 0) {
+            boolean isQuery = rest.charAt(end) == '?';
+            if (isQuery && kind.equals("file")) {
+                rejectDirectoryWithQuery(url, rest.split(";", 2)[0], target);
+            }
+            readProperties(url, rest.substring(end + 1), isQuery ? "[&;]" : ";", isQuery, properties);
+        }
         merge(info, properties);
         return new ConnectionUrl(kind, List.of(), target, Map.copyOf(properties));
+    }
+
+    /** Fails if a question mark may belong to the name of an existing directory, whose data the URL would miss. */
+    private static void rejectDirectoryWithQuery(String url, String withQuery, String target) throws SQLException {
+        if (new File(withQuery).exists()) {
+            throw bad(url, "the directory " + withoutPassword(withQuery) + " exists, but '?' starts the properties, so"
+                    + " the URL would open " + target + "; rename the directory to a name without '?'");
+        }
     }
 
     private static void readProperties(String url, String text, String separators, boolean percent,
@@ -139,7 +159,7 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
             properties.remove("password");
         }
         zone(properties);
-        hasPostgresMetadata(properties);
+        removeFixed(properties);
         for (String name : new String[]{"statementTimeoutMillis", "maxStalenessMillis", "connectTimeoutMillis",
                 "networkTimeoutMillis",
                 "fetchSize"}) {
@@ -148,7 +168,7 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
     }
 
     private static void check(String name) throws SQLException {
-        if (!NAMES.contains(name)) {
+        if (!NAMES.contains(name) && !FIXED.containsKey(name)) {
             throw new SQLException("unknown connection property '" + name + "'; valid properties are "
                     + String.join(", ", new java.util.TreeSet<>(NAMES)), "08001");
         }
@@ -169,25 +189,15 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
         return zone;
     }
 
-    /** Returns whether the property {@code compatibility} selects PostgreSQL's behavior. */
-    static boolean isLikePostgres(Map<String, String> properties) throws SQLException {
-        String value = properties.getOrDefault("compatibility", "");
-        if (!Set.of("", "nokv", "postgresql").contains(value)) {
-            throw new SQLException(
-                    "connection property 'compatibility' must be nokv or postgresql, not '" + value + "'",
-                    "08001");
+    /** Removes the properties that state the only behavior, and rejects those that request another. */
+    private static void removeFixed(Map<String, String> properties) throws SQLException {
+        for (Map.Entry<String, String> fixed : FIXED.entrySet()) {
+            String value = properties.remove(fixed.getKey());
+            if (value != null && !value.isEmpty() && !value.equalsIgnoreCase("postgresql")) {
+                throw new SQLException("connection property " + fixed.getKey() + "=" + value + " is not supported: "
+                        + fixed.getValue(), "08001");
+            }
         }
-        return value.equals("postgresql");
-    }
-
-    /** Returns whether the driver describes tables and results as pgJDBC does. {@code metadata=nokv} turns that off. */
-    static boolean hasPostgresMetadata(Map<String, String> properties) throws SQLException {
-        String value = properties.getOrDefault("metadata", "");
-        if (!Set.of("", "nokv").contains(value)) {
-            throw new SQLException("connection property 'metadata' must be nokv or empty, not '" + value + "'",
-                    "08001");
-        }
-        return isLikePostgres(properties) && value.isEmpty();
     }
 
     /** A whole number of at least 0. */

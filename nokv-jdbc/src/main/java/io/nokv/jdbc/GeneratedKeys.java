@@ -17,22 +17,12 @@ final class GeneratedKeys {
     }
 
     private boolean wanted;
-    private boolean ofBatches;
     private Meta.Signature signature = NONE;
     private List<Object> rows = List.of();
 
     /** Whether rows that a change returns are keys and no result. */
     boolean areWanted() {
         return wanted;
-    }
-
-    /** Returns whether the server keeps the keys of a batch for the driver to fetch. */
-    boolean areOfBatches() {
-        return ofBatches;
-    }
-
-    void setOfBatches(boolean kept) {
-        ofBatches = kept;
     }
 
     /** Forgets those of the last execution. */
@@ -45,14 +35,13 @@ final class GeneratedKeys {
     /**
      * The text to execute for them.
      *
-     * @param columns null: the inode that an INSERT made
-     * @param likePostgres whether null means all columns, and a change may start with WITH
+     * @param columns null for all columns
      */
-    String wanted(String sql, String[] columns, boolean likePostgres) {
+    String wanted(String sql, String[] columns) {
         unwanted();
         // The keys of several statements are those of the first.
         List<String> statements = MultiStatement.split(sql);
-        KeysClause clause = KeysClause.of(statements.isEmpty() ? sql : statements.get(0), likePostgres);
+        KeysClause clause = KeysClause.of(statements.isEmpty() ? sql : statements.get(0));
         wanted = clause.isOfChange();
         return Stream.concat(Stream.of(clause.with(columns)), statements.stream().skip(1))
                 .collect(Collectors.joining(";"));

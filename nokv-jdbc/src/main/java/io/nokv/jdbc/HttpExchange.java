@@ -1,5 +1,6 @@
 package io.nokv.jdbc;
 
+import io.nokv.base.format.ProductRelease;
 import io.nokv.base.net.Watchdog;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -42,6 +43,8 @@ final class HttpExchange implements Closeable {
     int status;
     /** The state of the session in the headers of the last response, or null. */
     String session;
+    /** Whether a response has stated the server's release. */
+    boolean hasRelease;
     /** The notices in the headers of the last response. */
     final List<String> notices = new ArrayList<>();
 
@@ -177,6 +180,7 @@ final class HttpExchange implements Closeable {
                 case "transfer-encoding" -> chunked = value.contains("chunked");
                 case "x-nokv-notice" -> notices.add(decoded(header.substring(colon + 1).trim()));
                 case "x-nokv-session" -> session = value;
+                case ProductRelease.HEADER -> hasRelease = true;
                 case "connection" -> keep = keep && !value.contains("close");
                 default -> {
                     // Of no concern.

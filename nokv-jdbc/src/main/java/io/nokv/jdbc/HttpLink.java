@@ -1,5 +1,6 @@
 package io.nokv.jdbc;
 
+import io.nokv.base.format.ProductRelease;
 import io.nokv.base.token.TokenFile;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -149,6 +150,9 @@ final class HttpLink implements DatabaseLink {
         StringBuilder headers = new StringBuilder(200).append("X-Nokv-Connection: ").append(connectionId)
                 .append("\r\n" + SessionCache.REQUEST_HEADER + ": ").append(deferred)
                 .append("\r\nX-Nokv-Request-Id: ").append(requestPrefix).append(++requests).append("\r\n");
+        if (!hasSession) {
+            headers.append(ProductRelease.HEADER + ": " + ProductRelease.CURRENT + "\r\n");
+        }
         if (options.timeoutMillis() > 0) {
             headers.append("X-Nokv-Timeout-Millis: ").append(options.timeoutMillis()).append("\r\n");
         }
@@ -297,6 +301,12 @@ final class HttpLink implements DatabaseLink {
                 + "); the last request may or may not have taken effect", e);
     }
 
+    /** Returns whether the server has stated its release when the session opened. Release 0.9.0 does not. */
+    boolean hasStatedRelease() {
+        HttpExchange current = exchange;
+        return current != null && current.hasRelease;
+    }
+
     private void drop() {
         if (exchange != null) {
             exchange.close();
@@ -306,7 +316,7 @@ final class HttpLink implements DatabaseLink {
 
     /**
      * Distinguishes a stalled connection from a long statement, by a probe on another connection. Only the server that has the session reports a loss, so a
-     * load balancer or an earlier release ends no statement.
+     * load balancer ends no statement.
      */
     private boolean isRequestLost() {
         if (!hasSession) {

@@ -52,7 +52,7 @@ final class MultiStatement {
         for (SqlLexer lexer = new SqlLexer(sql); lexer.next() != SqlLexer.Kind.END;) {
             if (lexer.is('?')) {
                 parameters.add(new AvaticaParameter(false, 0, 0, Types.OTHER, "OTHER", Object.class.getName(),
-                        "?" + (parameters.size() + 1)));
+                        "?" + (parameters.size() + 1) + "::unknown"));
             }
         }
         return Meta.Signature.create(List.of(), sql, parameters, Meta.CursorFactory.LIST,

@@ -4,7 +4,6 @@ import java.lang.reflect.Array;
 import java.sql.ResultSet;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
-import java.sql.Timestamp;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Calendar;
@@ -21,18 +20,14 @@ import org.apache.calcite.avatica.remote.TypedValue;
 
 /** An array of a result or of {@code createArrayOf}. The elements of an array with several dimensions are arrays. */
 final class NokvArray implements java.sql.Array {
-    /** The end of the type name of a column whose values are the texts of arrays. */
-    static final String TYPE_SUFFIX = " ARRAY";
-
     /** The types whose arrays Avatica's protocol carries without loss. */
     private static final Set<ArrayElementType> DECLARABLE = EnumSet.of(ArrayElementType.BOOLEAN,
-            ArrayElementType.SMALLINT, ArrayElementType.INTEGER, ArrayElementType.BIGINT, ArrayElementType.DOUBLE,
-            ArrayElementType.TIMESTAMP, ArrayElementType.DATE);
+            ArrayElementType.SMALLINT, ArrayElementType.INTEGER, ArrayElementType.BIGINT, ArrayElementType.DOUBLE);
 
     private final NokvConnection connection;
     private final String typeName;
     private final Object[] elements;
-    /** The text that the server has sent to a connection with PostgreSQL's behavior, or null. */
+    /** The text that the server has sent, or null. */
     private final String literal;
 
     NokvArray(NokvConnection connection, String typeName, Object[] elements) {
@@ -44,13 +39,6 @@ final class NokvArray implements java.sql.Array {
         this.connection = connection;
         this.typeName = typeName;
         this.elements = elements.clone();
-    }
-
-    /** Creates the array of a result from its text and the type name of its column. */
-    static NokvArray parse(NokvConnection connection, String columnType, String text) {
-        String typeName = columnType.substring(0, columnType.length() - TYPE_SUFFIX.length());
-        ArrayElementType type = ArrayElementType.named(typeName);
-        return new NokvArray(connection, typeName, ArrayReader.read(text, type.javaClass, type.parser));
     }
 
     static boolean isArray(Object value) {
@@ -71,18 +59,11 @@ final class NokvArray implements java.sql.Array {
                 : classes.isEmpty() && array instanceof NokvArray own
                         ? ArrayElementType.named(own.typeName)
                         : ArrayElementType.OTHER;
-        boolean hasMicros = false;
-        for (Object element : elements) {
-            hasMicros |= element instanceof Timestamp t && connection.sendsMicros(t.getNanos());
-        }
-        boolean hasFields = connection.isLikePostgres()
-                && (type == ArrayElementType.TIMESTAMP || type == ArrayElementType.DATE);
-        if (hasMicros || hasFields || !DECLARABLE.contains(type)) {
+        if (!DECLARABLE.contains(type)) {
             return TypedValue.ofSerial(Rep.STRING, text(connection, elements, new StringBuilder()).toString());
         }
-        TimeZone zone = type == ArrayElementType.DATE ? TimeZone.getDefault() : TimeZone.getTimeZone("UTC");
         return TypedValue.ofJdbc(Rep.ARRAY, new NokvArray(connection, type.name(), elements),
-                Calendar.getInstance(zone, Locale.ROOT));
+                Calendar.getInstance(TimeZone.getTimeZone("UTC"), Locale.ROOT));
     }
 
     private static Object[] elements(Object array) throws SQLException {
@@ -102,16 +83,19 @@ final class NokvArray implements java.sql.Array {
                 out.append("NULL");
             } else if (isArray(value)) {
                 text(connection, elements(value), out);
-            } else if (connection.isLikePostgres() && value instanceof java.util.Date time) {
-                out.append('"').append(connection.times().parameterText(time, null)).append('"');
             } else {
-                String text = value instanceof Timestamp t
-                        ? t.toInstant().toString()
-                        : value instanceof byte[] bytes ? "\\x" + HexFormat.of().formatHex(bytes) : value.toString();
+                String text = text(connection, value);
                 out.append('"').append(text.replace("\\", "\\\\").replace("\"", "\\\"")).append('"');
             }
         }
         return out.append('}');
+    }
+
+    private static String text(NokvConnection connection, Object element) {
+        if (element instanceof java.util.Date time) {
+            return connection.times().parameterText(time, null);
+        }
+        return element instanceof byte[] bytes ? "\\x" + HexFormat.of().formatHex(bytes) : TextLists.text(element);
     }
 
     @Override
@@ -161,21 +145,19 @@ final class NokvArray implements java.sql.Array {
 
     @Override
     public ResultSet getResultSet(long index, int count) throws SQLException {
+        int end = (int) index + getArray(index, count).length;
+        if (Arrays.stream(elements).anyMatch(NokvArray::isArray)) {
+            throw Errors.unsupported("a result set over an array with several dimensions");
+        }
+        Object[] texts = literal == null
+                ? Arrays.stream(elements).map(element -> text(connection, element)).toArray()
+                : ArrayReader.read(literal, String.class, text -> text);
         List<Object> rows = new ArrayList<>();
-        if (literal != null && !elements.getClass().getComponentType().isArray()) {
-            Object[] texts = ArrayReader.read(literal, String.class, text -> text);
-            for (int i = (int) index, end = i + getArray(index, count).length; i < end; i++) {
-                rows.add(Arrays.asList(Integer.toString(i), texts[i - 1]));
-            }
-            return connection.result(ArrayRows.textSignature(typeName), rows);
+        for (int i = (int) index; i < end; i++) {
+            rows.add(Arrays.asList(Integer.toString(i), texts[i - 1]));
         }
-        for (Object element : getArray(index, count)) {
-            if (isArray(element)) {
-                throw Errors.unsupported("a result set over an array with several dimensions");
-            }
-            rows.add(Arrays.asList((int) index + rows.size(), element == null ? null : ArrayRows.wireValue(element)));
-        }
-        return connection.result(ArrayRows.signature(ArrayElementType.named(typeName), typeName), rows);
+        return connection.result(TextLists.signature(List.of(TextLists.column(0, "INDEX", "int4"),
+                TextLists.column(1, "VALUE", ArrayElementType.postgresName(typeName)))), rows);
     }
 
     @Override

@@ -8,7 +8,6 @@ import java.sql.ResultSet;
 import java.sql.SQLClientInfoException;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLWarning;
 import java.sql.Savepoint;
 import java.sql.Statement;
@@ -33,13 +32,9 @@ final class NokvConnection extends RefusingConnection {
     private final ClientMeta client;
     private final DatabaseLink link;
     private final SessionTimes times;
-    private final boolean isLikePostgres;
-    private final boolean hasPostgresMetadata;
     private final boolean hasDefaultFetchSize;
     /** Null until it is needed. */
     private volatile String database;
-    /** Null until it is needed. */
-    private Boolean isPostgresMode;
     private final TimeZone avaticaZone = super.getTimeZone();
     private final AtomicInteger lastSavepoint = new AtomicInteger();
     private final ClientInfo clientInfo = new ClientInfo(this);
@@ -49,14 +44,9 @@ final class NokvConnection extends RefusingConnection {
         super(driver, factory, url, info);
         this.link = link;
         times = new SessionTimes(ConnectionUrl.zone(parsed.properties()).toZoneId());
-        isLikePostgres = ConnectionUrl.isLikePostgres(parsed.properties());
-        hasPostgresMetadata = ConnectionUrl.hasPostgresMetadata(parsed.properties());
         hasDefaultFetchSize = !parsed.properties().containsKey("fetchSize");
         client = (ClientMeta) meta;
         client.attach(link);
-        if (isLikePostgres) {
-            client.pendingAbort().enable();
-        }
         if (link instanceof HttpLink http) {
             http.name(id);
         }
@@ -73,18 +63,13 @@ final class NokvConnection extends RefusingConnection {
         return avaticaZone;
     }
 
-    void open(Map<String, String> info) {
+    /** Opens the session, and checks the server's release. */
+    void open(Map<String, String> info) throws SQLException {
         client.openConnection(handle, info);
-    }
-
-    /** Returns whether the connection has {@code compatibility=postgresql}. */
-    boolean isLikePostgres() {
-        return isLikePostgres;
-    }
-
-    /** Returns whether tables and results are described as by pgJDBC. */
-    boolean hasPostgresMetadata() {
-        return hasPostgresMetadata;
+        if (link instanceof HttpLink http && !http.hasStatedRelease() && !client.reportsMount()) {
+            close();
+            throw NokvDriver.serverTooOld(null);
+        }
     }
 
     boolean hasDefaultFetchSize() {
@@ -152,9 +137,6 @@ final class NokvConnection extends RefusingConnection {
             return level.next() && level.getString(1).equals("repeatable read")
                     ? TRANSACTION_REPEATABLE_READ
                     : TRANSACTION_READ_COMMITTED;
-        } catch (SQLFeatureNotSupportedException e) {
-            // Servers before release 0.4.0 have no SHOW.
-            return Errors.call(super::getTransactionIsolation);
         }
     }
 
@@ -168,8 +150,7 @@ final class NokvConnection extends RefusingConnection {
 
     @Override
     public String getSchema() throws SQLException {
-        String schema = Errors.call(super::getSchema);
-        return isLikePostgres ? schema.toLowerCase(Locale.ROOT) : schema;
+        return Errors.call(super::getSchema).toLowerCase(Locale.ROOT);
     }
 
     /** Catalogs are not used: JDBC wants such a call ignored. */
@@ -181,7 +162,7 @@ final class NokvConnection extends RefusingConnection {
     @Override
     public String getCatalog() throws SQLException {
         checkOpen();
-        if (hasPostgresMetadata && database == null) {
+        if (database == null) {
             database = Errors.call(client::mount);
         }
         return database;
@@ -311,16 +292,12 @@ final class NokvConnection extends RefusingConnection {
         throw keysByNumber();
     }
 
-    /** @param columns null: the inode that an INSERT made */
+    /** @param columns null for all columns */
     private PreparedStatement withKeys(String sql, String[] columns) throws SQLException {
         GeneratedKeys keys = new GeneratedKeys();
-        String text = keys.wanted(sql, columns, isLikePostgres);
-        // A batch that leaves the choice of columns to the server has always run without keys, which is faster.
-        boolean ofBatches = keys.areWanted() && !text.endsWith(SqlLexer.GENERATED_KEYS)
-                && Errors.call(client::reportsStatus);
-        keys.setOfBatches(ofBatches);
+        String text = keys.wanted(sql, columns);
         NokvPreparedStatement prepared = (NokvPreparedStatement) prepareStatement(
-                ofBatches ? SqlLexer.BATCH_KEYS + text : text);
+                keys.areWanted() ? SqlLexer.BATCH_KEYS + text : text);
         prepared.setKeys(keys);
         return prepared;
     }
@@ -464,16 +441,5 @@ final class NokvConnection extends RefusingConnection {
     ResultSet runPrepared(NokvPreparedStatement statement, boolean update) throws SQLException {
         return executeQueryInternal(statement, update ? null : statement.signature(), null,
                 new QueryState(statement.signature().sql), update);
-    }
-
-    /** Returns whether a time with these nanoseconds must be sent with its microseconds. Only PostgreSQL mode keeps them, and has the schema PUBLIC. */
-    boolean sendsMicros(int nanos) throws SQLException {
-        if (nanos % 1_000_000 == 0) {
-            return false;
-        }
-        if (isPostgresMode == null) {
-            isPostgresMode = "PUBLIC".equalsIgnoreCase(getSchema());
-        }
-        return isPostgresMode;
     }
 }

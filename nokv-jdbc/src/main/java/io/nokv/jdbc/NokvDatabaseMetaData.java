@@ -3,7 +3,6 @@ package io.nokv.jdbc;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import org.apache.calcite.avatica.AvaticaConnection;
@@ -21,18 +20,14 @@ class NokvDatabaseMetaData extends AvaticaDatabaseMetaData {
     }
 
     /** Avatica lets failures of a request through as they are, in any of the methods: here they become SQLExceptions. */
-    static AvaticaSpecificDatabaseMetaData of(AvaticaConnection connection) {
-        // The connection is still being constructed, and has not read its properties.
-        NokvDatabaseMetaData own = new NokvDatabaseMetaData(connection);
-        NokvDatabaseMetaData likePostgres = new PostgresDatabaseMetaData((NokvConnection) connection);
+    AvaticaSpecificDatabaseMetaData translatingErrors() {
         return (AvaticaSpecificDatabaseMetaData) Proxy.newProxyInstance(NokvDatabaseMetaData.class.getClassLoader(),
                 new Class<?>[]{AvaticaSpecificDatabaseMetaData.class}, (proxy, method, arguments) -> {
                     if (method.getReturnType() == ResultSet.class && connection.isClosed()) {
                         throw Errors.of("08003", 0, "this connection is closed", null);
                     }
                     try {
-                        return method.invoke(((NokvConnection) connection).hasPostgresMetadata() ? likePostgres : own,
-                                arguments);
+                        return method.invoke(this, arguments);
                     } catch (InvocationTargetException e) {
                         throw e.getCause() instanceof Exception failure ? Errors.translate(failure) : e.getCause();
                     }
@@ -45,49 +40,8 @@ class NokvDatabaseMetaData extends AvaticaDatabaseMetaData {
     }
 
     @Override
-    public ResultSet getTablePrivileges(String catalog, String schemaPattern, String tablePattern) throws SQLException {
-        return privileges("table_privileges", "", "table_name ILIKE ?", schemaPattern, tablePattern);
-    }
-
-    @Override
-    public ResultSet getColumnPrivileges(String catalog, String schema, String table, String columnPattern)
-            throws SQLException {
-        return privileges("column_privileges", "column_name AS \"COLUMN_NAME\", ",
-                "table_name ILIKE ? AND column_name ILIKE ?", exactly(schema), exactly(table), columnPattern);
-    }
-
-    @Override
     public ResultSet getClientInfoProperties() throws SQLException {
         return ((NokvConnection) connection).clientInfo().describe();
-    }
-
-    /** Returns the pattern that matches only {@code name}, or null for null. */
-    private static String exactly(String name) {
-        return name == null ? null : name.replaceAll("[\\\\%_]", "\\\\$0");
-    }
-
-    /** Queries a view of information_schema, because Avatica has no request for privileges. A null pattern matches every name. */
-    private ResultSet privileges(String view, String column, String condition, String schemaPattern, String... patterns)
-            throws SQLException {
-        PreparedStatement query = connection.prepareStatement("SELECT CAST(NULL AS VARCHAR) AS \"TABLE_CAT\","
-                + " table_schema AS \"TABLE_SCHEM\", table_name AS \"TABLE_NAME\", " + column
-                + "grantor AS \"GRANTOR\", grantee AS \"GRANTEE\", privilege_type AS \"PRIVILEGE\","
-                + " is_grantable AS \"IS_GRANTABLE\" FROM information_schema." + view
-                + " WHERE table_schema ILIKE ? AND "
-                + (schemaPattern == null ? "lower(table_schema) IN ('public', 'nokv') AND " : "")
-                + condition + " ORDER BY 2, 3, " + (column.isEmpty() ? "6, 5" : "4, 7, 6"));
-        try {
-            // As in getTables, no schema means the search path.
-            query.setString(1, schemaPattern == null ? "%" : schemaPattern);
-            for (int i = 0; i < patterns.length; i++) {
-                query.setString(i + 2, patterns[i] == null ? "%" : patterns[i]);
-            }
-            query.closeOnCompletion();
-            return query.executeQuery();
-        } catch (SQLException e) {
-            query.close();
-            throw e;
-        }
     }
 
     @Override
@@ -154,16 +108,12 @@ class NokvDatabaseMetaData extends AvaticaDatabaseMetaData {
 
     @Override
     public int getDefaultTransactionIsolation() throws SQLException {
-        NokvConnection own = (NokvConnection) connection;
-        // A released program may pass the result to setTransactionIsolation, and rely on that level.
-        return own.isLikePostgres()
-                ? own.isolation("default_transaction_isolation")
-                : Connection.TRANSACTION_REPEATABLE_READ;
+        return ((NokvConnection) connection).isolation("default_transaction_isolation");
     }
 
     @Override
-    public boolean supportsMultipleResultSets() throws SQLException {
-        return ((NokvConnection) connection).isLikePostgres();
+    public boolean supportsMultipleResultSets() {
+        return true;
     }
 
     @Override
@@ -262,11 +212,6 @@ class NokvDatabaseMetaData extends AvaticaDatabaseMetaData {
         return false;
     }
 
-    @Override
-    public boolean supportsStoredProcedures() {
-        return false;
-    }
-
     /** NULL is last in ascending order and first in descending order. */
     @Override
     public boolean nullsAreSortedHigh() {
@@ -336,11 +281,6 @@ class NokvDatabaseMetaData extends AvaticaDatabaseMetaData {
 
     @Override
     public boolean supportsConvert() {
-        return false;
-    }
-
-    @Override
-    public boolean supportsStoredFunctionsUsingCallSyntax() {
         return false;
     }
 

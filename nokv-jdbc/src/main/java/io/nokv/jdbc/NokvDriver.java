@@ -1,5 +1,6 @@
 package io.nokv.jdbc;
 
+import io.nokv.base.format.ProductRelease;
 import io.nokv.base.token.TokenFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,11 +26,12 @@ import org.apache.calcite.avatica.UnregisteredDriver;
  * <ul>
  * <li>{@code jdbc:nokv://HOST[:8765][,HOST...][/MOUNT][?NAME=VALUE&NAME=VALUE]}: a server, or several that lead to the same
  * database, of which the first that can be reached is taken. Values are percent-encoded.
- * <li>{@code jdbc:nokv:file:DIR[;mount=M][;NAME=VALUE]}: a data directory, opened in this process.
- * <li>{@code jdbc:nokv:mem:NAME[;mount=M][;NAME=VALUE]}: an in-memory database of this process.
+ * <li>{@code jdbc:nokv:file:DIR[?NAME=VALUE&NAME=VALUE]}: a data directory, opened in this process.
+ * <li>{@code jdbc:nokv:mem:NAME[?NAME=VALUE&NAME=VALUE]}: an in-memory database of this process.
  * </ul>
  *
  * <p>
+ * Statements have the effects and values that they have with pgJDBC. A semicolon can replace {@code ?} and {@code &}.
  * Properties, in the URL or in the Properties object (which wins); any other name is refused:
  * <ul>
  * <li>{@code mount}: mount of paths that name none
@@ -41,9 +43,6 @@ import org.apache.calcite.avatica.UnregisteredDriver;
  * TIMESTAMP is an instant in any zone
  * <li>{@code statementTimeoutMillis}: limit of statements that set none with setQueryTimeout; 0 for none; the server has a default
  * <li>{@code maxStalenessMillis}: a query outside a transaction may miss what a cluster acknowledged within so long before it; 0 unless given
- * <li>{@code compatibility}: postgresql gives statements the effects and values that they have with pgJDBC; nokv unless given
- * <li>{@code metadata}: nokv keeps the descriptions of tables and results that {@code compatibility} would replace
- * <li>{@code dialect}: nokv or postgresql, for the results that differ between the two; the server has a default
  * <li>{@code fetchSize}: rows per round trip, 1 to 5,000; unless it is given, the first trip has 1,000 and later ones grow
  * <li>{@code connectTimeoutMillis}: 10,000 unless given
  * <li>{@code sslmode}: disable, require (encrypts, and does not ask who answers), verify-ca or verify-full (also checks
@@ -56,11 +55,10 @@ import org.apache.calcite.avatica.UnregisteredDriver;
  */
 public final class NokvDriver extends UnregisteredDriver {
     static final String NAME = "NoKV JDBC Driver";
-    static final String VERSION = "0.10.0";
+    static final String VERSION = ProductRelease.CURRENT;
     static final int MAJOR = 0;
-    static final int MINOR = 9;
+    static final int MINOR = 10;
 
-    private static final String MIN_SERVER_VERSION = "0.2.0";
     private static final int DEFAULT_FETCH_ROWS = 1_000;
     private static final int DEFAULT_CONNECT_MILLIS = 10_000;
 
@@ -110,7 +108,7 @@ public final class NokvDriver extends UnregisteredDriver {
             opened = true;
             return connection;
         } catch (RuntimeException e) {
-            throw explainOldServer(Errors.translate(e), parsed);
+            throw explainOldServer(Errors.translate(e));
         } finally {
             if (!opened) {
                 link.close();
@@ -118,20 +116,13 @@ public final class NokvDriver extends UnregisteredDriver {
         }
     }
 
-    /**
-     * The driver announces the features that it needs as connection properties, and checks the user's properties itself. A server
-     * that rejects one as unknown is therefore too old, and a retry cannot help.
-     */
-    private static SQLException explainOldServer(SQLException e, ConnectionUrl url) throws SQLException {
-        if (!String.valueOf(e.getMessage()).contains("[UNKNOWN_PROPERTY]")) {
-            return e;
-        }
-        if (ConnectionUrl.isLikePostgres(url.properties())) {
-            return Errors.of("08004", 0, "the server is too old for compatibility=postgresql, which needs NoKV 0.8.0 "
-                    + "or newer; upgrade the server, or remove the property", e);
-        }
-        return Errors.of("08004", 0, "the server is too old for this driver (" + VERSION + "), which needs NoKV "
-                + MIN_SERVER_VERSION + " or newer; upgrade the server, or use the driver of its release", e);
+    /** The driver has checked the properties itself, so a server that rejects one as unknown is too old. */
+    private static SQLException explainOldServer(SQLException e) {
+        return String.valueOf(e.getMessage()).contains("[UNKNOWN_PROPERTY]") ? serverTooOld(e) : e;
+    }
+
+    static SQLException serverTooOld(Throwable cause) {
+        return Errors.of("08004", 0, ProductRelease.serverTooOld("the server"), cause);
     }
 
     private static DatabaseLink open(ConnectionUrl url) throws SQLException {
@@ -196,11 +187,11 @@ public final class NokvDriver extends UnregisteredDriver {
         Map<String, String> out = new HashMap<>();
         out.put("timeZone", ConnectionUrl.zone(properties).getID());
         out.put("instants", "true");
-        if (ConnectionUrl.isLikePostgres(properties)) {
-            out.put("compatibility", "postgresql");
-        }
+        out.put("compatibility", "postgresql");
+        // A server of release 0.9.0 can have another default.
+        out.put("dialect", "postgresql");
         for (String name : new String[]{"user", "password", "mount", "statementTimeoutMillis", "maxStalenessMillis",
-                "dialect", "snapshot", "snapshotViews"}) {
+                "snapshot", "snapshotViews"}) {
             boolean told = !name.equals("password") || !url.kind().equals("remote");
             if (told && properties.containsKey(name)) {
                 out.put(name, properties.get(name));

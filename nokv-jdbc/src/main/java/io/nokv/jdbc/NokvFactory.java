@@ -45,19 +45,21 @@ final class NokvFactory implements AvaticaFactory {
     @Override
     public NokvResultSet newResultSet(AvaticaStatement statement, QueryState state, Meta.Signature signature,
             TimeZone timeZone, Meta.Frame firstFrame) throws SQLException {
-        ResultSetMetaData columns = newResultSetMetaData(statement, signature);
-        return TextType.isUsedBy(signature)
-                ? new TextResultSet(statement, state, signature, columns, timeZone, firstFrame)
-                : new NokvResultSet(statement, state, signature, columns, timeZone, firstFrame);
+        if (!signature.columns.isEmpty() && !TextType.isUsedBy(signature)) {
+            return newResultSet(statement, state, TextLists.convert(signature), timeZone,
+                    firstFrame == null ? Meta.Frame.EMPTY : TextLists.convert(firstFrame));
+        }
+        return new NokvResultSet(statement, state, signature, newResultSetMetaData(statement, signature), timeZone,
+                firstFrame);
     }
 
     @Override
     public AvaticaSpecificDatabaseMetaData newDatabaseMetaData(AvaticaConnection connection) {
-        return NokvDatabaseMetaData.of(connection);
+        return new PostgresDatabaseMetaData((NokvConnection) connection).translatingErrors();
     }
 
     @Override
     public ResultSetMetaData newResultSetMetaData(AvaticaStatement statement, Meta.Signature signature) {
-        return NokvResultSetMetaData.of(statement, signature);
+        return new NokvResultSetMetaData(statement, signature);
     }
 }

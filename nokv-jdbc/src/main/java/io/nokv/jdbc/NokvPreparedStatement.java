@@ -39,10 +39,8 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.temporal.Temporal;
 import java.util.Calendar;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import org.apache.calcite.avatica.AvaticaParameter;
 import org.apache.calcite.avatica.ColumnMetaData;
 import org.apache.calcite.avatica.Meta;
 import org.apache.calcite.avatica.remote.TypedValue;
@@ -68,18 +66,13 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
     /** Whether the server's statement has other columns than its text would have now. */
     private boolean isOutdated;
     private final NokvConnection owner;
-    /** The types that the statement gives its parameters. An execution can replace those of the signature. */
-    private final List<AvaticaParameter> inferred;
 
     NokvPreparedStatement(NokvConnection connection, Meta.StatementHandle h, Meta.Signature signature, int type,
             int concurrency, int holdability) throws SQLException {
         super(connection, h, signature, type, concurrency, holdability);
         owner = connection;
-        inferred = signature.parameters;
-        if (connection.isLikePostgres()) {
-            updateCount = -1;
-            setFetchDirection(ResultSet.FETCH_FORWARD);
-        }
+        updateCount = -1;
+        setFetchDirection(ResultSet.FETCH_FORWARD);
     }
 
     Meta.Signature signature() {
@@ -99,7 +92,7 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
             return owner.runPrepared(this, update);
         } catch (SQLException | RuntimeException e) {
             SQLException failure = Errors.translate(e);
-            if (!owner.isLikePostgres() || !Errors.isOfChangedColumns(failure) || !owner.client().discardPlan(handle)) {
+            if (!Errors.isOfChangedColumns(failure) || !owner.client().discardPlan(handle)) {
                 throw failure;
             }
             isOutdated = true;
@@ -153,7 +146,7 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
         keys.clear();
         return parameterValueBatch.isEmpty()
                 ? new long[0]
-                : NokvStatement.batch(owner, parameterValueBatch.size(), () -> {
+                : NokvStatement.batch(parameterValueBatch.size(), () -> {
                     try {
                         prepareAtServer();
                     } catch (SQLException e) {
@@ -180,18 +173,13 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
     @Override
     public ResultSetMetaData getMetaData() throws SQLException {
         prepareAtServer();
-        return owner.hasPostgresMetadata() && handle.signature.columns.isEmpty()
-                ? null
-                : NokvResultSetMetaData.of(this, handle.signature);
+        return handle.signature.columns.isEmpty() ? null : new NokvResultSetMetaData(this, handle.signature);
     }
 
     @Override
     public ParameterMetaData getParameterMetaData() throws SQLException {
         prepareAtServer();
-        List<AvaticaParameter> parameters = getSignature().parameters;
-        return owner.hasPostgresMetadata() && PostgresParameterMetaData.canDescribe(parameters)
-                ? new PostgresParameterMetaData(parameters)
-                : super.getParameterMetaData();
+        return new PostgresParameterMetaData(getSignature().parameters);
     }
 
     @Override
@@ -299,21 +287,7 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
 
     @Override
     public void setTimestamp(int index, Timestamp x, Calendar calendar) throws SQLException {
-        if (bindsAsText(index, x, calendar)) {
-            return;
-        }
-        getSite(index);
-        AvaticaParameter wanted = inferred.get(index - 1);
-        // The server marks a timestamp without a time zone as signed.
-        if (x != null
-                && (wanted.parameterType == Types.DATE || (wanted.parameterType == Types.TIMESTAMP && wanted.signed))) {
-            owner.times().reportOtherOffset(x.getTime(), calendar);
-            if (SessionTimes.isHistorical(x.getTime())) {
-                setLocal(index, SessionTimes.fields(x.getTime(), owner.times().zone()).withNano(x.getNanos()));
-                return;
-            }
-        }
-        set(index, ColumnMetaData.Rep.JAVA_SQL_TIMESTAMP, x == null ? null : sent(instant(x)));
+        setAsText(index, x, calendar);
     }
 
     @Override
@@ -323,10 +297,7 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
 
     @Override
     public void setDate(int index, Date x, Calendar calendar) throws SQLException {
-        if (bindsAsText(index, x, calendar)) {
-            return;
-        }
-        setLocal(index, x == null ? null : SessionTimes.date(x, calendar));
+        setAsText(index, x, calendar);
     }
 
     @Override
@@ -336,32 +307,24 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
 
     @Override
     public void setTime(int index, Time x, Calendar calendar) throws SQLException {
-        if (bindsAsText(index, x, calendar)) {
-            return;
-        }
-        setLocal(index, x == null ? null : SessionTimes.time(x, calendar));
+        setAsText(index, x, calendar);
     }
 
-    /** Binds a time as pgJDBC does if the connection has its behavior, and returns whether it has done so. */
-    private boolean bindsAsText(int index, java.util.Date x, Calendar calendar) throws SQLException {
-        if (x == null || !owner.isLikePostgres()) {
-            return false;
-        }
-        setString(index, owner.times().parameterText(x, calendar));
-        return true;
+    /** Binds a time as pgJDBC does: as the text of its fields and its offset. */
+    private void setAsText(int index, java.util.Date x, Calendar calendar) throws SQLException {
+        set(index, ColumnMetaData.Rep.STRING, x == null ? null : owner.times().parameterText(x, calendar));
     }
 
-    /** @param x a LocalDateTime, LocalDate or LocalTime, or null */
+    /** @param x a LocalDateTime, LocalDate or LocalTime */
     private void setLocal(int index, Temporal x) throws SQLException {
         if (x instanceof LocalDateTime t) {
             set(index, ColumnMetaData.Rep.JAVA_UTIL_DATE, sent(t.toInstant(ZoneOffset.UTC)));
-        } else if (x instanceof LocalTime t && owner.sendsMicros(t.getNano())) {
+        } else if (x instanceof LocalTime t && t.getNano() % 1_000_000 != 0) {
             setString(index, t.toString());
         } else if (x instanceof LocalDate d) {
             set(index, ColumnMetaData.Rep.JAVA_SQL_DATE, Math.toIntExact(d.toEpochDay()));
         } else {
-            set(index, ColumnMetaData.Rep.JAVA_SQL_TIME,
-                    x == null ? null : (int) (((LocalTime) x).toNanoOfDay() / 1_000_000L));
+            set(index, ColumnMetaData.Rep.JAVA_SQL_TIME, (int) (((LocalTime) x).toNanoOfDay() / 1_000_000L));
         }
     }
 
@@ -456,8 +419,8 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
         setObject(index, x, Errors.given(type, "the type").getVendorTypeNumber(), scale);
     }
 
-    private long sent(Instant instant) throws SQLException {
-        return owner.sendsMicros(instant.getNano()) ? SessionTimes.withMicros(instant) : instant.toEpochMilli();
+    private static long sent(Instant instant) {
+        return instant.getNano() % 1_000_000 == 0 ? instant.toEpochMilli() : SessionTimes.withMicros(instant);
     }
 
     /** Null when it is none. */

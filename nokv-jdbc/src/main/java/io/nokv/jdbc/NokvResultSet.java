@@ -1,8 +1,11 @@
 package io.nokv.jdbc;
 
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
+import java.nio.charset.StandardCharsets;
 import java.sql.Array;
 import java.sql.Date;
 import java.sql.ResultSetMetaData;
@@ -19,30 +22,26 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.Period;
-import java.time.ZoneOffset;
+import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.Calendar;
-import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.TimeZone;
 import java.util.UUID;
+import java.util.function.Function;
 import org.apache.calcite.avatica.AvaticaResultSet;
 import org.apache.calcite.avatica.AvaticaStatement;
 import org.apache.calcite.avatica.Meta;
 import org.apache.calcite.avatica.QueryState;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Rows. Failures while rows are fetched are SQLExceptions. A TIMESTAMP is an instant: as Timestamp, Instant and
- * OffsetDateTime it is that instant; as text, LocalDateTime, Date and Time it is what clocks show in the session's zone, or
- * in that of a calendar. A number that does not fit into the Java type asked for is refused (22003).
- */
-class NokvResultSet extends LabeledResultSet {
-    private static final LocalTime LAST = LocalTime.MAX;
-    private static final int DAY_MILLIS = 86_400_000;
-    private static final long NANOS = 1_000_000L;
-
-    private final ClientMeta client;
+/** The rows of a result. The server sends PostgreSQL's texts, which the getters convert as pgJDBC does. */
+final class NokvResultSet extends LabeledResultSet {
+    private final NokvConnection connection;
     private final Meta.StatementHandle owner;
-    private final SessionTimes times;
+    private final List<TextType> types;
     private boolean freed;
     private boolean onRow;
     /** The statement whose generated keys these are, or null. */
@@ -51,8 +50,8 @@ class NokvResultSet extends LabeledResultSet {
     NokvResultSet(AvaticaStatement statement, QueryState state, Meta.Signature signature, ResultSetMetaData metaData,
             TimeZone timeZone, Meta.Frame firstFrame) throws SQLException {
         super(statement, state, signature, metaData, timeZone, firstFrame);
-        client = ((NokvConnection) statement.connection).client();
-        times = ((NokvConnection) statement.connection).times();
+        connection = (NokvConnection) statement.connection;
+        types = signature.columns.stream().map(column -> TextType.named(column.type.name)).toList();
         owner = statement.handle;
     }
 
@@ -116,7 +115,7 @@ class NokvResultSet extends LabeledResultSet {
         if (!freed) {
             freed = true;
             try {
-                client.closeResult(owner);
+                connection.client().closeResult(owner);
             } catch (RuntimeException e) {
                 // The server frees it with the statement or the connection.
             }
@@ -124,48 +123,142 @@ class NokvResultSet extends LabeledResultSet {
         super.close();
     }
 
-    private int type(int column) throws SQLException {
-        return getMetaData().getColumnType(column);
+    private TextType typeOf(int column) throws SQLException {
+        NokvResultSetMetaData.requireColumn(column, types.size());
+        return types.get(column - 1);
     }
 
-    /** Bytes as text are hexadecimal digits. */
-    @Override
-    public String getString(int column) throws SQLException {
-        switch (type(column)) {
-            case Types.VARBINARY -> {
-                byte[] bytes = getBytes(column);
-                return bytes == null ? null : HexFormat.of().formatHex(bytes);
-            }
-            case Types.TIMESTAMP -> {
-                long instant = super.getLong(column);
-                if (instant == Long.MAX_VALUE || instant == Long.MIN_VALUE) {
-                    return infinity(instant);
-                }
-                return wasNull() ? null : timesOf(column).text(exact(column));
-            }
-            case Types.DATE -> {
-                long day = super.getLong(column);
-                return day == Integer.MAX_VALUE || day == Integer.MIN_VALUE ? infinity(day) : super.getString(column);
-            }
-            case Types.TIME -> {
-                Instant time = exact(column);
-                String text = super.getString(column);
-                // Avatica shows the digits that the type announces.
-                return wasNull() || time.getNano() == 0
-                        ? text
-                        : SessionTimes.text(LocalTime.ofInstant(exact(column), ZoneOffset.UTC));
-            }
-            default -> {
-                return super.getString(column);
-            }
+    private <T> @Nullable T read(int column, Class<?> wanted, Function<String, T> conversion) throws SQLException {
+        String text = getString(column);
+        try {
+            return text == null ? null : conversion.apply(text);
+        } catch (ArithmeticException e) {
+            throw outOfRange(column, text, wanted.getSimpleName());
+        } catch (IllegalArgumentException | DateTimeException e) {
+            return refuse(column, wanted);
         }
     }
 
-    private static String infinity(long sign) {
-        return sign > 0 ? "infinity" : "-infinity";
+    @Override
+    public @Nullable String getString(int column) throws SQLException {
+        checkOpen();
+        return accessorList.get(column - 1).getString();
     }
 
-    // Numbers
+    @Override
+    public boolean getBoolean(int column) throws SQLException {
+        return Objects.requireNonNullElse(read(column, boolean.class, TextValues::toBoolean), false);
+    }
+
+    /** Cuts off a fraction, as JDBC drivers do. */
+    private long whole(int column, long min, long max, String java) throws SQLException {
+        long value = Objects.requireNonNullElse(read(column, long.class, TextValues::toLong), 0L);
+        if (value < min || value > max) {
+            throw outOfRange(column, value, java);
+        }
+        return value;
+    }
+
+    @Override
+    public float getFloat(int column) throws SQLException {
+        return Objects.requireNonNullElse(read(column, float.class, Float::valueOf), 0f);
+    }
+
+    @Override
+    public double getDouble(int column) throws SQLException {
+        return Objects.requireNonNullElse(read(column, double.class, Double::valueOf), 0d);
+    }
+
+    @Override
+    public @Nullable BigDecimal getBigDecimal(int column) throws SQLException {
+        return read(column, BigDecimal.class, TextValues::toDecimal);
+    }
+
+    @Override
+    @Deprecated
+    public @Nullable BigDecimal getBigDecimal(int column, int scale) throws SQLException {
+        return read(column, BigDecimal.class,
+                text -> TextValues.toDecimal(text).setScale(scale, RoundingMode.HALF_EVEN));
+    }
+
+    @Override
+    public @Nullable InputStream getAsciiStream(int column) throws SQLException {
+        return read(column, InputStream.class,
+                text -> new ByteArrayInputStream(text.getBytes(StandardCharsets.US_ASCII)));
+    }
+
+    @Override
+    public @Nullable Object getObject(int column, @Nullable Map<String, Class<?>> types) throws SQLException {
+        if (types != null && !types.isEmpty()) {
+            throw Errors.unsupported("a type map");
+        }
+        return getObject(column);
+    }
+
+    @Override
+    public byte @Nullable [] getBytes(int column) throws SQLException {
+        return typeOf(column) == TextType.BYTEA
+                ? (byte[]) getObject(column)
+                : read(column, byte[].class, text -> text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public @Nullable Timestamp getTimestamp(int column, Calendar calendar) throws SQLException {
+        return read(column, Timestamp.class,
+                text -> TimeFields.parse(text).toTimestamp(connection.times().zone(calendar)));
+    }
+
+    @Override
+    public @Nullable Date getDate(int column, Calendar calendar) throws SQLException {
+        return read(column, Date.class, text -> TimeFields.parse(text).toDate(SessionTimes.javaZone(calendar)));
+    }
+
+    @Override
+    public @Nullable Time getTime(int column, Calendar calendar) throws SQLException {
+        return read(column, Time.class, text -> TimeFields.parse(text).toTime(SessionTimes.javaZone(calendar)));
+    }
+
+    @Override
+    public @Nullable Array getArray(int column) throws SQLException {
+        if (typeOf(column) != TextType.ARRAY) {
+            return refuse(column, Array.class);
+        }
+        String element = columnMetaDataList.get(column - 1).type.name.substring(1);
+        return read(column, Array.class, text -> new NokvArray(connection, element,
+                TextType.named(element).parseArray(text, connection.times().zone()), text));
+    }
+
+    @Override
+    public @Nullable Object getObject(int column) throws SQLException {
+        TextType type = typeOf(column);
+        return type == TextType.ARRAY
+                ? getArray(column)
+                : read(column, type.javaClass, text -> type.parse(text, connection.times().zone()));
+    }
+
+    private @Nullable Object javaTime(int column, Class<?> wanted) throws SQLException {
+        TextType type = typeOf(column);
+        boolean isTimestamp = type.jdbcType == Types.TIMESTAMP;
+        boolean hasDate = isTimestamp || type == TextType.DATE;
+        ZoneId zone = connection.times().zone();
+        return read(column, wanted, text -> {
+            TimeFields fields = TimeFields.parse(text);
+            if (wanted == LocalTime.class && (isTimestamp || type == TextType.TIME)) {
+                return text.equals("24:00:00") ? LocalTime.MAX : fields.local().toLocalTime();
+            } else if (wanted == LocalDate.class && hasDate) {
+                return fields.local().toLocalDate();
+            } else if (wanted == LocalDateTime.class && hasDate) {
+                return fields.local();
+            } else if (wanted == OffsetDateTime.class && isTimestamp) {
+                return fields.toOffsetDateTime();
+            } else if (wanted == ZonedDateTime.class && isTimestamp) {
+                return fields.atZone(zone);
+            } else if (wanted == Instant.class && isTimestamp) {
+                return fields.atZone(zone).toInstant();
+            }
+            throw new DateTimeException("no conversion to " + wanted.getName());
+        });
+    }
 
     @Override
     public byte getByte(int column) throws SQLException {
@@ -187,81 +280,14 @@ class NokvResultSet extends LabeledResultSet {
         return whole(column, Long.MIN_VALUE, Long.MAX_VALUE, "long");
     }
 
-    @Override
-    public float getFloat(int column) throws SQLException {
-        double value = getDouble(column);
-        if (Double.isFinite(value) && Float.isInfinite((float) value)) {
-            throw outOfRange(column, value, "float");
-        }
-        return (float) value;
-    }
-
-    /** Returns the printed digits of a float with a fraction, instead of its binary value. */
-    @Override
-    public BigDecimal getBigDecimal(int column) throws SQLException {
-        BigDecimal value = super.getBigDecimal(column);
-        return value != null && value.scale() > 0 && type(column) == Types.DOUBLE
-                ? BigDecimal.valueOf(getDouble(column))
-                : value;
-    }
-
-    /** A fraction is cut off, as JDBC drivers do. */
-    long whole(int column, long min, long max, String java) throws SQLException {
-        long value;
-        switch (type(column)) {
-            case Types.DOUBLE -> {
-                double d = super.getDouble(column);
-                // 2^63 is a double, 2^63 - 1 is none.
-                if (!(d >= Long.MIN_VALUE && d < -(double) Long.MIN_VALUE)) {
-                    throw outOfRange(column, d, java);
-                }
-                value = (long) d;
-            }
-            case Types.DECIMAL -> {
-                BigDecimal d = super.getBigDecimal(column);
-                BigInteger i = d == null ? BigInteger.ZERO : d.toBigInteger();
-                if (i.bitLength() > 63) {
-                    throw outOfRange(column, d, java);
-                }
-                value = i.longValue();
-            }
-            default -> value = super.getLong(column);
-        }
-        if (value < min || value > max) {
-            throw outOfRange(column, value, java);
-        }
-        return value;
-    }
-
-    static SQLException outOfRange(int column, Object value, String java) {
+    private static SQLException outOfRange(int column, Object value, String java) {
         return new SQLDataException("column " + column + ": value " + value + " is out of range for type " + java,
                 "22003");
     }
 
-    // Times
-
     @Override
     public Timestamp getTimestamp(int column) throws SQLException {
         return getTimestamp(column, null);
-    }
-
-    /** An instant needs no calendar; a DATE begins, and a TIME is, in its zone. */
-    @Override
-    public Timestamp getTimestamp(int column, Calendar calendar) throws SQLException {
-        if (type(column) == Types.TIMESTAMP) {
-            Instant instant = exact(column);
-            if (!wasNull() && isLocal(column)) {
-                times.reportOtherOffset(instant.toEpochMilli(), calendar);
-                if (SessionTimes.isHistorical(instant.toEpochMilli())) {
-                    return times.timestamp(local(column, null), null);
-                }
-            }
-            return wasNull()
-                    ? null
-                    : instant.getNano() % NANOS == 0 ? new Timestamp(instant.toEpochMilli()) : Timestamp.from(instant);
-        }
-        LocalDateTime local = local(column, calendar);
-        return local == null ? null : times.timestamp(local, calendar);
     }
 
     @Override
@@ -270,108 +296,17 @@ class NokvResultSet extends LabeledResultSet {
     }
 
     @Override
-    public Date getDate(int column, Calendar calendar) throws SQLException {
-        LocalDateTime local = type(column) == Types.TIME ? refuse(column, Date.class) : local(column, calendar);
-        return local == null ? null : SessionTimes.date(local.toLocalDate(), calendar);
-    }
-
-    @Override
     public Time getTime(int column) throws SQLException {
         return getTime(column, null);
     }
 
-    @Override
-    public Time getTime(int column, Calendar calendar) throws SQLException {
-        if (type(column) == Types.TIME) {
-            long millis = super.getLong(column);
-            return wasNull() ? null : SessionTimes.time(millis, calendar);
-        }
-        LocalDateTime local = type(column) == Types.DATE ? refuse(column, Time.class) : local(column, calendar);
-        return local == null ? null : SessionTimes.time(local.toLocalTime().toNanoOfDay() / NANOS, calendar);
-    }
-
-    /** Of a TIMESTAMP, DATE (its beginning) or TIME (of 1 January 1970); null for NULL. */
-    private LocalDateTime local(int column, Calendar calendar) throws SQLException {
-        int type = type(column);
-        if (type == Types.VARCHAR) {
-            String text = getString(column);
-            try {
-                return text == null ? null : TextValues.toLocal(text, times.zone(calendar));
-            } catch (DateTimeException e) {
-                return refuse(column, Timestamp.class);
-            }
-        }
-        if (type != Types.TIMESTAMP && type != Types.DATE && type != Types.TIME) {
-            return refuse(column, Timestamp.class);
-        }
-        long value = super.getLong(column);
-        if (wasNull()) {
-            return null;
-        }
-        return switch (type) {
-            case Types.TIMESTAMP -> timesOf(column).local(exact(column), isLocal(column) ? null : calendar);
-            case Types.DATE -> LocalDate.ofEpochDay(value).atStartOfDay();
-            default -> LocalDateTime.ofInstant(exact(column), ZoneOffset.UTC);
-        };
-    }
-
-    /** Returns whether a TIMESTAMP has no time zone. The server marks such a column as signed. */
-    private boolean isLocal(int column) {
-        return columnMetaDataList.get(column - 1).signed;
-    }
-
-    /** Returns the zone in which a TIMESTAMP is shown. A fraction of a nanosecond marks a local time that the start of summer time skips. */
-    private SessionTimes timesOf(int column) throws SQLException {
-        return super.getBigDecimal(column).movePointRight(6).stripTrailingZeros().scale() > 0
-                ? new SessionTimes(
-                        times.zone().getRules().previousTransition(exact(column).plusNanos(1)).getOffsetBefore())
-                : times;
-    }
-
-    /** Returns a TIMESTAMP, or a TIME on 1 January 1970, with its fraction of a millisecond. Returns the epoch for NULL. */
-    private Instant exact(int column) throws SQLException {
-        BigDecimal millis = super.getBigDecimal(column);
-        if (millis == null) {
-            return Instant.EPOCH;
-        }
-        BigDecimal whole = millis.setScale(0, RoundingMode.FLOOR);
-        return Instant.ofEpochMilli(whole.longValue()).plusNanos(millis.subtract(whole).movePointRight(6).longValue());
-    }
-
     /** Fails unless the value is NULL, which has every type. */
-    <T> T refuse(int column, Class<?> type) throws SQLException {
-        if (super.getObject(column) == null) {
+    private <T> T refuse(int column, Class<?> type) throws SQLException {
+        if (getString(column) == null) {
             return null;
         }
         throw new SQLDataException("column " + column + " (" + getMetaData().getColumnTypeName(column)
                 + ") cannot be read as " + type.getName(), "22005");
-    }
-
-    // Objects
-
-    @Override
-    public Array getArray(int column) throws SQLException {
-        if (type(column) != Types.ARRAY) {
-            return refuse(column, Array.class);
-        }
-        String text = super.getString(column);
-        return text == null
-                ? null
-                : NokvArray.parse((NokvConnection) statement.connection, getMetaData().getColumnTypeName(column), text);
-    }
-
-    @Override
-    public Object getObject(int column) throws SQLException {
-        return switch (type(column)) {
-            case Types.TIMESTAMP -> getTimestamp(column);
-            case Types.DATE -> getDate(column);
-            case Types.TIME -> getTime(column);
-            case Types.ARRAY -> getArray(column);
-            case Types.OTHER -> NokvResultSetMetaData.isUuid(columnMetaDataList.get(column - 1).type.name)
-                    ? getUuid(column)
-                    : super.getObject(column);
-            default -> super.getObject(column);
-        };
     }
 
     @Override
@@ -438,29 +373,5 @@ class NokvResultSet extends LabeledResultSet {
             return array == null ? null : type.isInstance(array.getArray()) ? array.getArray() : refuse(column, type);
         }
         return javaTime(column, type);
-    }
-
-    Object javaTime(int column, Class<?> type) throws SQLException {
-        int sqlType = type(column);
-        if (type == LocalTime.class && sqlType == Types.TIME) {
-            long millis = super.getLong(column);
-            return millis == DAY_MILLIS ? LAST : LocalTime.ofInstant(exact(column), ZoneOffset.UTC);
-        }
-        boolean date = sqlType == Types.TIMESTAMP || sqlType == Types.DATE;
-        if (date && (type == LocalDateTime.class || type == LocalDate.class)
-                || sqlType == Types.TIMESTAMP && type == LocalTime.class) {
-            LocalDateTime local = local(column, null);
-            return local == null || type == LocalDateTime.class
-                    ? local
-                    : type == LocalDate.class ? local.toLocalDate() : local.toLocalTime();
-        }
-        if (sqlType != Types.TIMESTAMP
-                || type != Instant.class && type != OffsetDateTime.class && type != ZonedDateTime.class) {
-            return refuse(column, type);
-        }
-        Instant instant = exact(column);
-        return type == Instant.class
-                ? instant
-                : type == OffsetDateTime.class ? instant.atOffset(ZoneOffset.UTC) : instant.atZone(times.zone());
     }
 }

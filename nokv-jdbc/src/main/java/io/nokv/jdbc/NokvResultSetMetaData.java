@@ -1,40 +1,20 @@
 package io.nokv.jdbc;
 
-import java.sql.Array;
-import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
-import java.sql.Types;
-import java.util.UUID;
+import java.util.List;
+import java.util.Objects;
 import org.apache.calcite.avatica.AvaticaResultSetMetaData;
 import org.apache.calcite.avatica.AvaticaStatement;
+import org.apache.calcite.avatica.ColumnMetaData;
 import org.apache.calcite.avatica.Meta;
 
-/** The columns of a result. */
-class NokvResultSetMetaData extends AvaticaResultSetMetaData implements ResultColumns {
-    private final int count;
-    private final boolean hasText;
+/** The columns of a result, as pgJDBC describes them. */
+final class NokvResultSetMetaData extends AvaticaResultSetMetaData {
+    private final List<ColumnMetaData> columns;
 
     NokvResultSetMetaData(AvaticaStatement statement, Meta.Signature signature) {
         super(statement, null, signature);
-        count = signature.columns.size();
-        hasText = TextType.isUsedBy(signature);
-    }
-
-    /** Describes the columns as the statement's connection requires. */
-    static ResultSetMetaData of(AvaticaStatement statement, Meta.Signature signature) {
-        return ((NokvConnection) statement.connection).hasPostgresMetadata() && TextType.isUsedBy(signature)
-                ? new PostgresResultSetMetaData(statement, signature)
-                : new NokvResultSetMetaData(statement, signature);
-    }
-
-    @Override
-    public boolean hasPostgresText() {
-        return hasText;
-    }
-
-    @Override
-    public boolean isLocalTimestamp(int column) throws SQLException {
-        return getColumnType(column) == Types.TIMESTAMP && super.isSigned(column);
+        columns = signature.columns;
     }
 
     static void requireColumn(int column, int count) throws SQLException {
@@ -45,7 +25,7 @@ class NokvResultSetMetaData extends AvaticaResultSetMetaData implements ResultCo
     }
 
     private int known(int column) throws SQLException {
-        requireColumn(column, count);
+        requireColumn(column, columns.size());
         return column;
     }
 
@@ -65,11 +45,6 @@ class NokvResultSetMetaData extends AvaticaResultSetMetaData implements ResultCo
     }
 
     @Override
-    public boolean isCaseSensitive(int column) throws SQLException {
-        return super.isCaseSensitive(known(column));
-    }
-
-    @Override
     public boolean isSearchable(int column) throws SQLException {
         return super.isSearchable(known(column));
     }
@@ -77,21 +52,6 @@ class NokvResultSetMetaData extends AvaticaResultSetMetaData implements ResultCo
     @Override
     public boolean isCurrency(int column) throws SQLException {
         return super.isCurrency(known(column));
-    }
-
-    @Override
-    public int isNullable(int column) throws SQLException {
-        return super.isNullable(known(column));
-    }
-
-    @Override
-    public boolean isSigned(int column) throws SQLException {
-        return super.isSigned(known(column)) && getColumnType(column) != Types.TIMESTAMP;
-    }
-
-    @Override
-    public int getColumnDisplaySize(int column) throws SQLException {
-        return super.getColumnDisplaySize(known(column));
     }
 
     @Override
@@ -105,52 +65,8 @@ class NokvResultSetMetaData extends AvaticaResultSetMetaData implements ResultCo
     }
 
     @Override
-    public String getSchemaName(int column) throws SQLException {
-        return super.getSchemaName(known(column));
-    }
-
-    @Override
-    public int getPrecision(int column) throws SQLException {
-        return super.getPrecision(known(column));
-    }
-
-    @Override
-    public int getScale(int column) throws SQLException {
-        return super.getScale(known(column));
-    }
-
-    @Override
-    public String getTableName(int column) throws SQLException {
-        return super.getTableName(known(column));
-    }
-
-    @Override
-    public String getCatalogName(int column) throws SQLException {
-        return super.getCatalogName(known(column));
-    }
-
-    @Override
     public int getColumnType(int column) throws SQLException {
-        if (hasText) {
-            return TextType.named(super.getColumnTypeName(known(column))).jdbcType;
-        }
-        int type = super.getColumnType(known(column));
-        return type == Types.OTHER && getColumnTypeName(column).endsWith(NokvArray.TYPE_SUFFIX) ? Types.ARRAY : type;
-    }
-
-    @Override
-    public String getColumnTypeName(int column) throws SQLException {
-        return super.getColumnTypeName(known(column));
-    }
-
-    @Override
-    public boolean isReadOnly(int column) throws SQLException {
-        return super.isReadOnly(known(column));
-    }
-
-    @Override
-    public boolean isWritable(int column) throws SQLException {
-        return super.isWritable(known(column));
+        return TextType.named(super.getColumnTypeName(known(column))).jdbcType;
     }
 
     @Override
@@ -160,16 +76,74 @@ class NokvResultSetMetaData extends AvaticaResultSetMetaData implements ResultCo
 
     @Override
     public String getColumnClassName(int column) throws SQLException {
-        if (hasText) {
-            return TextType.named(super.getColumnTypeName(known(column))).javaClass.getName();
-        }
-        if (isUuid(getColumnTypeName(column))) {
-            return UUID.class.getName();
-        }
-        return getColumnType(column) == Types.ARRAY ? Array.class.getName() : super.getColumnClassName(column);
+        return TextType.named(super.getColumnTypeName(known(column))).javaClass.getName();
     }
 
-    static boolean isUuid(String typeName) {
-        return "UUID".equals(typeName);
+    private TypeTraits traits(int column) throws SQLException {
+        requireColumn(column, columns.size());
+        return TypeTraits.of(columns.get(column - 1));
+    }
+
+    @Override
+    public boolean isCaseSensitive(int column) throws SQLException {
+        return traits(column).isCaseSensitive();
+    }
+
+    @Override
+    public boolean isSigned(int column) throws SQLException {
+        return traits(column).isSigned();
+    }
+
+    /** Unlike pgJDBC, it reports that an outer join can make a column NULL. */
+    @Override
+    public int isNullable(int column) throws SQLException {
+        return getTableName(column).isEmpty() ? columnNullableUnknown : super.isNullable(column);
+    }
+
+    @Override
+    public String getTableName(int column) throws SQLException {
+        return Objects.requireNonNullElse(super.getTableName(known(column)), "");
+    }
+
+    @Override
+    public String getCatalogName(int column) throws SQLException {
+        return getSchemaName(column);
+    }
+
+    @Override
+    public int getColumnDisplaySize(int column) throws SQLException {
+        return traits(column).displaySize();
+    }
+
+    @Override
+    public int getPrecision(int column) throws SQLException {
+        return traits(column).precision();
+    }
+
+    @Override
+    public int getScale(int column) throws SQLException {
+        return traits(column).scale();
+    }
+
+    @Override
+    public String getSchemaName(int column) throws SQLException {
+        requireColumn(column, columns.size());
+        return "";
+    }
+
+    @Override
+    public String getColumnTypeName(int column) throws SQLException {
+        return isAutoIncrement(column) ? traits(column).serialName() : traits(column).name();
+    }
+
+    @Override
+    public boolean isReadOnly(int column) throws SQLException {
+        return !isWritable(column);
+    }
+
+    @Override
+    public boolean isWritable(int column) throws SQLException {
+        requireColumn(column, columns.size());
+        return true;
     }
 }

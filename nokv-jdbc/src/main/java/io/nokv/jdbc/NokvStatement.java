@@ -27,10 +27,8 @@ final class NokvStatement extends AvaticaStatement
             throws SQLException {
         super(connection, h, type, concurrency, holdability);
         client = connection.client();
-        if (connection.isLikePostgres()) {
-            updateCount = -1;
-            setFetchDirection(ResultSet.FETCH_FORWARD);
-        }
+        updateCount = -1;
+        setFetchDirection(ResultSet.FETCH_FORWARD);
     }
 
     @Override
@@ -85,19 +83,16 @@ final class NokvStatement extends AvaticaStatement
 
     @Override
     public long[] executeLargeBatch() throws SQLException {
-        return batch((NokvConnection) connection, batchSize, super::executeLargeBatch);
+        return batch(batchSize, super::executeLargeBatch);
     }
 
-    /**
-     * Runs a batch. After a failure, all entries count as failed if errors abort transactions, as in pgJDBC. Otherwise there are no counts, because
-     * earlier entries can remain in the transaction.
-     */
-    static long[] batch(NokvConnection connection, int size, Errors.Body<long[]> body) throws SQLException {
+    /** Runs a batch. After a failure, all entries count as failed, as in pgJDBC. */
+    static long[] batch(int size, Errors.Body<long[]> body) throws SQLException {
         try {
             return body.run();
         } catch (SQLException | RuntimeException e) {
             SQLException why = Errors.translate(e);
-            long[] counts = new long[connection.isLikePostgres() ? size : 0];
+            long[] counts = new long[size];
             Arrays.fill(counts, EXECUTE_FAILED);
             BatchUpdateException failure = new BatchUpdateException(why.getMessage(), why.getSQLState(),
                     why.getErrorCode(), counts, why);
@@ -200,11 +195,11 @@ final class NokvStatement extends AvaticaStatement
 
     /** @param columns null: the inode that an INSERT made */
     private long updateWithKeys(String sql, String[] columns) throws SQLException {
-        return update(keys.wanted(sql, columns, ((NokvConnection) connection).isLikePostgres()));
+        return update(keys.wanted(sql, columns));
     }
 
     private boolean executeWithKeys(String sql, String[] columns) throws SQLException {
-        String returning = keys.wanted(sql, columns, ((NokvConnection) connection).isLikePostgres());
+        String returning = keys.wanted(sql, columns);
         return Errors.call(() -> super.execute(returning));
     }
 

@@ -5,24 +5,17 @@ import org.apache.calcite.avatica.remote.AvaticaRuntimeException;
 import org.apache.calcite.avatica.remote.Service;
 
 /**
- * A statement's error that its session has not seen, such as the rejection of a request for its size. With
- * {@code compatibility=postgresql}, every error of a statement aborts the transaction, so the driver reports this error to
- * the session before its next request. Thread-safe.
+ * A statement's error that its session has not seen, such as the rejection of a request for its size. Every error of a
+ * statement aborts the transaction, so the driver reports this error to the session before its next request. Thread-safe.
  */
 final class PendingAbort {
     /** No statement has this id. */
     private static final int NO_STATEMENT = 0;
 
-    private volatile boolean isEnabled;
     private volatile boolean isPending;
 
-    /** Selects PostgreSQL's behavior. Without it, an error only undoes its statement. */
-    void enable() {
-        isEnabled = true;
-    }
-
     void set() {
-        isPending = isEnabled;
+        isPending = true;
     }
 
     void clear() {
@@ -30,8 +23,8 @@ final class PendingAbort {
     }
 
     /**
-     * Aborts the transaction if an error is pending. The request is a fetch that fails in the session, because every server
-     * with the property aborts a transaction for that. If it does not reach the session either, the error stays pending.
+     * Aborts the transaction if an error is pending. The request is a fetch that fails in the session,
+     * because the server aborts a transaction for that. If it does not reach the session either, the error stays pending.
      */
     void deliver(Service service, String connectionId) {
         if (!isPending) {

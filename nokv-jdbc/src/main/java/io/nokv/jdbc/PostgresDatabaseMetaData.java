@@ -5,7 +5,7 @@ import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The metadata of a connection with {@code compatibility=postgresql}. Its lists come from pg_catalog, and equal those of pgJDBC. */
+/** The metadata of a connection. Its lists come from pg_catalog, and equal those of pgJDBC. */
 final class PostgresDatabaseMetaData extends NokvDatabaseMetaData {
     private static final List<String> TABLE_TYPES = List.of("INDEX", "SEQUENCE", "SYSTEM TABLE", "SYSTEM VIEW", "TABLE",
             "TEMPORARY INDEX", "TEMPORARY SEQUENCE", "TEMPORARY TABLE", "TEMPORARY VIEW", "VIEW");

@@ -16,11 +16,6 @@ final class PostgresParameterMetaData implements ParameterMetaData {
         this.parameters = parameters;
     }
 
-    /** Returns whether the parameters have PostgreSQL's types. Those from a server of release 0.8.0 do not. */
-    static boolean canDescribe(List<AvaticaParameter> parameters) {
-        return parameters.stream().allMatch(parameter -> parameter.name.contains(CAST));
-    }
-
     private AvaticaParameter parameter(int index) throws SQLException {
         RefusingPreparedStatement.requireParameter(index, parameters.size());
         return parameters.get(index - 1);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a session as of the server's last response, and the calls that are deferred to the next request. Only a call that cannot fail and has no
- * effect on other sessions is deferred. Nothing is cached during a request, for an embedded database, or for a server before release 0.8.0. Thread-safe.
+ * effect on other sessions is deferred. Nothing is cached during a request, or for an embedded database. Thread-safe.
  */
 final class SessionCache {
     static final String REQUEST_HEADER = "X-Nokv-Deferred";

@@ -18,7 +18,7 @@ public record SessionStatus(boolean autoCommit, boolean inTransaction, boolean h
     /**
      * Requests the status. The request has no effect on the transaction, and also works in an aborted one.
      *
-     * @return null for another driver, and for a server before release 0.8.0
+     * @return null for another driver
      * @throws SQLException 08003 if the server has closed the session
      */
     public static @Nullable SessionStatus of(Connection connection) throws SQLException {

@@ -5,13 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ConnectionUrlTest {
     private static ConnectionUrl parse(String url) throws SQLException {
@@ -37,6 +42,40 @@ class ConnectionUrlTest {
         assertEquals(new ConnectionUrl("file", List.of(), "/data/x y", Map.of("mount", "m")),
                 parse("jdbc:nokv:file:/data/x y;mount=m"));
         assertEquals(new ConnectionUrl("mem", List.of(), "test", Map.of()), parse("jdbc:nokv:mem:test"));
+    }
+
+    @Test
+    void anEmbeddedUrlTakesPropertiesLikeARemoteOne() throws SQLException {
+        for (String kind : List.of("file", "mem", "gateway")) {
+            ConnectionUrl expected = new ConnectionUrl(kind, List.of(), "data", Map.of("mount", "m", "user", "a b"));
+            for (String properties : List.of("?mount=m&user=a%20b", "?mount=m;user=a%20b", ";mount=m;user=a b",
+                    "?compatibility=postgresql&mount=m&user=a%20b")) {
+                assertEquals(expected, parse("jdbc:nokv:" + kind + ":data" + properties));
+            }
+            assertRejected("jdbc:nokv:" + kind + ":data?moutn=m", "unknown connection property 'moutn'");
+        }
+    }
+
+    @Test
+    void anExistingDirectoryWithAQuestionMarkIsNotTakenForAnother(@TempDir Path parent) throws IOException {
+        Path existing = Files.createDirectory(parent.resolve("data?compatibility=postgresql"));
+        assertRejected("jdbc:nokv:file:" + existing, "rename the directory");
+        assertRejected("jdbc:nokv:file:" + existing + ";mount=m", "rename the directory");
+    }
+
+    @Test
+    void aPropertyCanOnlyStateTheDriversBehavior() throws SQLException {
+        for (String name : List.of("compatibility", "metadata", "dialect")) {
+            assertEquals(parse("jdbc:nokv://h"), parse("jdbc:nokv://h?" + name + "=postgresql"));
+            assertRejected("jdbc:nokv://h?" + name + "=nokv", name + "=nokv is not supported");
+            assertRejected("jdbc:nokv:mem:x;" + name + "=nokv", "Remove the property");
+        }
+    }
+
+    private static void assertRejected(String url, String text) {
+        SQLException e = assertThrows(SQLException.class, () -> parse(url));
+        assertEquals("08001", e.getSQLState());
+        assertTrue(e.getMessage().contains(text), e.getMessage());
     }
 
     @Test

@@ -13,7 +13,7 @@ import sqlline.DispatchCallback;
 
 /**
  * The protection of one connection in the interactive shell. Unlike a script, the shell continues after an error, so the rest of a pasted transaction
- * must neither commit nor run in a new session. The shell enforces that itself, because a server does so only in PostgreSQL mode since release 0.8.0, and
+ * must neither commit nor run in a new session. The shell enforces that itself, because the server
  * does not see errors such as a declined confirmation.
  */
 final class InteractiveSession {
@@ -36,7 +36,7 @@ final class InteractiveSession {
 
     private final NokvSqlLine line;
     private final Connection connection;
-    /** Tracks BEGIN and COMMIT, for when the server reports no status. */
+    /** Tracks BEGIN and COMMIT, for when the status is unknown. */
     private final OpenTransaction typed = new OpenTransaction();
     private final @Nullable SessionStatus initial;
     /** The status after the last command, or null if it is unknown. */

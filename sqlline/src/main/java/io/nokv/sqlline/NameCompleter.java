@@ -1,5 +1,6 @@
 package io.nokv.sqlline;
 
+import io.nokv.jdbc.SearchPathCatalog;
 import io.nokv.jdbc.lexer.SqlLexer;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -60,7 +61,7 @@ final class NameCompleter implements Completer {
         String previous = before.isEmpty() ? ";" : before.getLast();
         Set<String> names = new TreeSet<>();
         try {
-            DatabaseMetaData catalog = current.getMetaData();
+            DatabaseMetaData catalog = SearchPathCatalog.of(current);
             if (name.isInLiteral()) {
                 PathCompleter.complete(current, name.word(), candidates);
             } else if (previous.equals(".") && before.size() > 1) {

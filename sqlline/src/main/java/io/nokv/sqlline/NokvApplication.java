@@ -26,8 +26,6 @@ public final class NokvApplication extends Application {
     static final String SAFE_CSV = "safe-csv";
     static final String SAFE_TSV = "safe-tsv";
 
-    private static final String TIMESTAMP = "yyyy-MM-dd HH:mm:ss.SSS";
-
     /** Makes {@code line} ours, before it loads its user's settings. */
     static void install(SqlLine line) {
         line.getOpts().set(BuiltInProperty.SILENT, true);
@@ -67,12 +65,11 @@ public final class NokvApplication extends Application {
     public SqlLineOpts getOpts(SqlLine line) {
         SqlLineOpts opts = super.getOpts(line);
         opts.set(BuiltInProperty.CONNECT_INTERACTION_MODE, "notAskCredentials");
-        opts.set(BuiltInProperty.TIMESTAMP_FORMAT, TIMESTAMP);
         opts.set(BuiltInProperty.CSV_QUOTE_CHARACTER, '"');
         opts.set(BuiltInProperty.MAX_WIDTH, NO_MAX_WIDTH);
         // A completed name has its own closing quote.
         opts.set(BuiltInProperty.AUTO_PAIRING, false);
-        opts.set(BuiltInProperty.ISOLATION, "TRANSACTION_REPEATABLE_READ");
+        opts.set(BuiltInProperty.ISOLATION, "TRANSACTION_READ_COMMITTED");
         return opts;
     }
 

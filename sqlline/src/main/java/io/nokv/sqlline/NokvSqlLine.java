@@ -1,11 +1,13 @@
 package io.nokv.sqlline;
 
+import io.nokv.jdbc.SearchPathCatalog;
 import io.nokv.jdbc.SessionStatus;
 import io.nokv.sqlline.Script.Command;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -49,7 +51,7 @@ final class NokvSqlLine extends ExtensibleSqlLine {
     private Run running;
     private Shell.ResultSink sink;
     private final Map<Connection, InteractiveSession> sessions = new IdentityHashMap<>();
-    /** Whether a statement has set the time zone. Until then, a script prints UTC, as in earlier releases. */
+    /** Whether a statement has set the time zone. Until then, a script prints UTC. */
     private boolean hasSetZone;
     /**
      * The callback of the terminal's current input, which sqlline cancels at Ctrl-C. No statement reports its outcome to it, because that would
@@ -110,13 +112,18 @@ final class NokvSqlLine extends ExtensibleSqlLine {
     /** Escapes the values before the columns are aligned, so that each row stays on one line. */
     @Override
     protected ResultSet beforePrinting(ResultSet result) throws SQLException {
-        ResultSet rows = PrintedValues.of(result, getOpts(), printedZone());
+        ResultSet rows = PrintedValues.of(result, getOpts(), !forScripts, printedZone());
         return switch (getOpts().getOutputFormat()) {
             case "table", "vertical", "ansiconsole" -> MappedText.of(rows, ControlCharacters::escape);
             case NokvApplication.SAFE_CSV, NokvApplication.SAFE_TSV -> MappedText.of(rows, SpreadsheetCells::asText);
             case "json" -> MappedText.forJson(rows);
             default -> rows;
         };
+    }
+
+    @Override
+    protected DatabaseMetaData catalogOf(Connection connection) throws SQLException {
+        return SearchPathCatalog.of(connection);
     }
 
     @Override
@@ -140,7 +147,7 @@ final class NokvSqlLine extends ExtensibleSqlLine {
         }
         SessionStatus status = SessionStatus.of(currentConnection());
         if (status == null) {
-            // An earlier server does not report its zone. The offset still identifies the instant.
+            // Another driver does not report its zone. The offset still identifies the instant.
             return hasSetZone ? ZoneOffset.UTC : null;
         }
         return status.zone().normalized().equals(ZoneOffset.UTC) ? null : status.zone();

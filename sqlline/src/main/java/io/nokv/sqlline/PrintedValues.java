@@ -1,6 +1,6 @@
 package io.nokv.sqlline;
 
-import io.nokv.jdbc.ResultColumns;
+import io.nokv.jdbc.NokvDriver;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
@@ -16,6 +16,7 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import sqlline.BuiltInProperty;
 import sqlline.SqlLineOpts;
 
-/** A view of a result whose values print correctly: as psql prints them if the server has sent its texts, and otherwise with the right time zone. */
+/** A view of a result whose values print as in psql for a person, and in Java's forms for a script. */
 final class PrintedValues {
     private static final DateTimeFormatter OFFSET = DateTimeFormatter.ofPattern("xxxxx", Locale.ROOT);
 
@@ -63,26 +64,45 @@ final class PrintedValues {
     /**
      * Returns the view, or the result itself if sqlline prints it correctly.
      *
+     * @param isTyped whether a person has entered the statement
      * @param zone the zone in which instants are printed with their offset; null for UTC without an offset
      */
-    static ResultSet of(ResultSet rows, SqlLineOpts options, @Nullable ZoneId zone) throws SQLException {
+    static ResultSet of(ResultSet rows, SqlLineOpts options, boolean isTyped, @Nullable ZoneId zone)
+            throws SQLException {
         ResultSetMetaData columns = rows.getMetaData();
-        if (!(columns instanceof ResultColumns facts)) {
+        if (!isOfNokv(columns)) {
             return rows;
         }
         PrintedValues values = new PrintedValues(rows, options);
         for (int i = 1; i <= columns.getColumnCount(); i++) {
             int column = i;
             int type = columns.getColumnType(column);
-            if (facts.hasPostgresText() && !values.hasChosenFormat(type)) {
+            if (isTyped && !values.hasChosenFormat(type)) {
                 values.forms.put(column, values.asPsql(column, type));
-            } else if (facts.isLocalTimestamp(column)) {
-                values.forms.put(column, new Form(type, () -> values.localTimestamp(column)));
-            } else if (type == Types.TIMESTAMP && zone != null) {
-                values.forms.put(column, new Form(Types.VARCHAR, () -> values.withOffset(column, zone)));
+            } else if (columns.getColumnTypeName(column).equals("timestamp")) {
+                values.forms.put(column, new Form(Types.VARCHAR, () -> values.localTimestamp(column)));
+            } else if (type == Types.TIMESTAMP) {
+                values.forms.put(column, new Form(Types.VARCHAR, () -> values.instant(column, zone)));
+            } else if (type == Types.BIT) {
+                values.forms.put(column, values.asBoolean(column));
+            } else if (type == Types.BINARY) {
+                values.forms.put(column, new Form(Types.VARCHAR, () -> values.hexDigits(column)));
             }
         }
         return values.forms.isEmpty() ? rows : values.view(ResultSet.class, rows);
+    }
+
+    private static boolean isOfNokv(ResultSetMetaData columns) {
+        return columns.getClass().getPackageName().equals(NokvDriver.class.getPackageName());
+    }
+
+    private Form asBoolean(int column) {
+        return new Form(Types.BOOLEAN, () -> rows.getObject(column) instanceof Boolean b ? b.toString() : null);
+    }
+
+    private @Nullable String hexDigits(int column) throws SQLException {
+        byte[] bytes = rows.getBytes(column);
+        return bytes == null ? null : HexFormat.of().formatHex(bytes);
     }
 
     private boolean hasChosenFormat(int type) {
@@ -102,7 +122,7 @@ final class PrintedValues {
     private Form asPsql(int column, int type) {
         boolean isJson = options.getOutputFormat().equals("json");
         if (isJson && type == Types.BIT) {
-            return new Form(Types.BOOLEAN, () -> rows.getObject(column) instanceof Boolean b ? b.toString() : null);
+            return asBoolean(column);
         }
         boolean isNullEmpty = !isJson && options.isDefault(BuiltInProperty.NULL_VALUE);
         boolean isNumber = isNumber(type);
@@ -117,30 +137,32 @@ final class PrintedValues {
         });
     }
 
-    /** Returns a Timestamp that shows the stored fields in the shell's zone, whatever the connection's zone is. */
-    private @Nullable Timestamp localTimestamp(int column) throws SQLException {
-        LocalDateTime local = rows.getObject(column, LocalDateTime.class);
-        return local == null || rows.getString(column).endsWith("infinity")
-                ? rows.getTimestamp(column)
-                : Timestamp.valueOf(local);
+    /** Returns the stored fields, whatever the connection's zone is. */
+    private @Nullable String localTimestamp(int column) throws SQLException {
+        String plain = rows.getString(column);
+        return plain == null || plain.endsWith("infinity")
+                ? plain
+                : format(Timestamp.valueOf(rows.getObject(column, LocalDateTime.class)));
     }
 
-    private @Nullable String withOffset(int column, ZoneId zone) throws SQLException {
+    private String format(Timestamp time) {
+        return options.isDefault(BuiltInProperty.TIMESTAMP_FORMAT)
+                ? time.toString()
+                : new SimpleDateFormat(options.getTimestampFormat(), Locale.ROOT).format(time);
+    }
+
+    private @Nullable String instant(int column, @Nullable ZoneId zone) throws SQLException {
         String plain = rows.getString(column);
         if (plain == null || plain.endsWith("infinity")) {
             return plain;
         }
-        ZonedDateTime time = rows.getObject(column, Instant.class).atZone(zone);
-        Timestamp local = Timestamp.valueOf(time.toLocalDateTime());
-        String offset = OFFSET.format(time).replaceFirst(":00$", "");
-        if (options.isDefault(BuiltInProperty.TIMESTAMP_FORMAT)) {
-            return local + offset;
-        }
-        SimpleDateFormat format = new SimpleDateFormat(options.getTimestampFormat(), Locale.ROOT);
         // A pattern with a zone of its own prints UTC, and says so.
-        return format.toPattern().matches(".*[XZz].*")
-                ? format.format(rows.getTimestamp(column))
-                : format.format(local) + offset;
+        if (zone == null || (!options.isDefault(BuiltInProperty.TIMESTAMP_FORMAT)
+                && options.getTimestampFormat().matches(".*[XZz].*"))) {
+            return format(rows.getTimestamp(column));
+        }
+        ZonedDateTime time = rows.getObject(column, Instant.class).atZone(zone);
+        return format(Timestamp.valueOf(time.toLocalDateTime())) + OFFSET.format(time).replaceFirst(":00$", "");
     }
 
     private <T> T view(Class<T> type, T target) {

@@ -1,6 +1,5 @@
 package io.nokv.sqlline;
 
-import io.nokv.jdbc.SessionStatus;
 import io.nokv.sqlline.Script.Command;
 import java.io.IOException;
 import java.io.InputStream;
@@ -131,7 +130,7 @@ public final class Shell {
             try {
                 Map<String, String> all = withDefaults(settings, probe);
                 return interactive
-                        ? talk(forTerminal(url, probe), all, streams, err)
+                        ? talk(url, all, streams, err)
                         : execute(url, commands, all, streams, err, sink);
             } finally {
                 probe.close();
@@ -145,27 +144,13 @@ public final class Shell {
         }
     }
 
-    private static boolean isPostgresMode(Connection connection) throws SQLException {
-        return "PUBLIC".equalsIgnoreCase(connection.getSchema());
-    }
-
-    /** Returns the URL of the interactive shell. In PostgreSQL mode it requests psql's values, if the server can send them. */
-    private static String forTerminal(String url, Connection probe) throws SQLException {
-        return isPostgresMode(probe) && SessionStatus.of(probe) != null && !url.matches(".*[?&;]compatibility=.*")
-                ? url + ";compatibility=postgresql;metadata=nokv"
-                : url;
-    }
-
-    /** In PostgreSQL mode, the shell keeps the session's isolation level and prints all digits of a time. */
+    /** Returns the settings with which the shell keeps the session's isolation level. */
     private static Map<String, String> withDefaults(Map<String, String> settings, Connection connection)
             throws SQLException {
         Map<String, String> all = new LinkedHashMap<>();
-        if (isPostgresMode(connection)) {
-            all.put("timestampFormat", "default");
-            if (connection.getTransactionIsolation() == Connection.TRANSACTION_READ_COMMITTED) {
-                all.put("isolation", "TRANSACTION_READ_COMMITTED");
-            }
-        }
+        all.put("isolation", connection.getTransactionIsolation() == Connection.TRANSACTION_READ_COMMITTED
+                ? "TRANSACTION_READ_COMMITTED"
+                : "TRANSACTION_REPEATABLE_READ");
         all.putAll(settings);
         return all;
     }

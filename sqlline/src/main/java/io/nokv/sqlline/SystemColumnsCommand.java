@@ -1,7 +1,9 @@
 package io.nokv.sqlline;
 
+import io.nokv.jdbc.SearchPathCatalog;
 import io.nokv.jdbc.SessionStatus;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
@@ -28,11 +30,12 @@ final class SystemColumnsCommand extends AbstractCommandHandler {
         Connection connection = line.currentConnection();
         try {
             if (connection == null || SessionStatus.of(connection) == null) {
-                line.error("!systemcolumns needs a connection to NoKV 0.8.0 or newer");
+                line.error("!systemcolumns needs a connection to NoKV");
                 return;
             }
-            try (ResultSet tables = connection.getMetaData().getTables(null, schema, table, null);
-                    ResultSet columns = connection.getMetaData().getPseudoColumns(null, schema, table, "%")) {
+            DatabaseMetaData catalog = SearchPathCatalog.of(connection);
+            try (ResultSet tables = catalog.getTables(null, schema, table, null);
+                    ResultSet columns = catalog.getPseudoColumns(null, schema, table, "%")) {
                 if (tables.next()) {
                     line.printRows(columns, callback);
                     callback.setToSuccess();

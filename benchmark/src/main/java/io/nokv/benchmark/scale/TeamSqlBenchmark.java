@@ -154,7 +154,6 @@ final class TeamSqlBenchmark implements Callable<Integer> {
                 for (StoreProcess node : nodes) {
                     clients.add(DriverManager.getConnection(isOwn
                             ? "jdbc:nokv://127.0.0.1:" + network.proxy(node.jdbcPort()) + "/" + MOUNT
-                                    + "?compatibility=postgresql"
                             : "jdbc:postgresql://127.0.0.1:" + network.proxy(node.postgresPort()) + "/" + MOUNT, USER,
                             password));
                 }

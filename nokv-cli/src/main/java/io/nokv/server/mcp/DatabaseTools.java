@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nokv.jdbc.SearchPathCatalog;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -170,7 +171,7 @@ public final class DatabaseTools implements AutoCloseable {
     private String schema() throws SQLException {
         StringBuilder out = new StringBuilder(GUIDE);
         try (Connection connection = connect()) {
-            DatabaseMetaData all = connection.getMetaData();
+            DatabaseMetaData all = SearchPathCatalog.of(connection);
             String table = "";
             try (ResultSet columns = all.getColumns(null, null, "%", "%")) {
                 while (columns.next()) {

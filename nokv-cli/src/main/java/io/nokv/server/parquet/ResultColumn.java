@@ -45,17 +45,16 @@ final class ResultColumn {
         this.name = name;
         this.position = position;
         String typeName = metadata.getColumnTypeName(position);
-        // A connection with compatibility=postgresql reports the names of pg_type.
-        this.array = typeName.endsWith(" ARRAY") || typeName.startsWith("_");
-        this.kind = switch (typeName.replaceAll("^_| ARRAY", "")) {
-            case "BOOLEAN", "bool" -> Kind.BOOLEAN;
-            case "SMALLINT", "INTEGER", "int2", "int4", "smallserial", "serial" -> Kind.INTEGER;
-            case "BIGINT", "OID", "int8", "bigserial", "oid" -> Kind.BIGINT;
-            case "REAL", "DOUBLE", "float4", "float8" -> Kind.DOUBLE;
-            case "DECIMAL", "numeric" -> Kind.DECIMAL;
-            case "VARBINARY", "bytea" -> Kind.BINARY;
-            case "TIMESTAMP", "LOCAL_TIMESTAMP", "timestamp", "timestamptz" -> Kind.TIMESTAMP;
-            case "DATE", "date" -> Kind.DATE;
+        this.array = typeName.startsWith("_");
+        this.kind = switch (typeName.substring(array ? 1 : 0)) {
+            case "bool" -> Kind.BOOLEAN;
+            case "int2", "int4", "smallserial", "serial" -> Kind.INTEGER;
+            case "int8", "bigserial", "oid" -> Kind.BIGINT;
+            case "float4", "float8" -> Kind.DOUBLE;
+            case "numeric" -> Kind.DECIMAL;
+            case "bytea" -> Kind.BINARY;
+            case "timestamp", "timestamptz" -> Kind.TIMESTAMP;
+            case "date" -> Kind.DATE;
             default -> Kind.STRING;
         };
         int precision = metadata.getPrecision(position);

@@ -15,7 +15,7 @@ import java.util.Locale;
  * delimiter. A comment can therefore contain a pattern such as <code>/data/&#42;</code>.
  */
 public final class SqlLexer {
-    /** The end of an INSERT whose client wants the serial and identity columns returned. Servers before 0.6.0 ignore it. */
+    /** The end of an INSERT by which the driver of release 0.9.0 requests the serial and identity columns. */
     public static final String GENERATED_KEYS = " /* nokv: return generated keys */";
     /** The start of a prepared statement whose client fetches the rows of a batch, as its generated keys. */
     public static final String BATCH_KEYS = "/* nokv: keep the keys of batches */";

@@ -44,7 +44,7 @@ final class SqlRuns {
         inFlight.readLock().lock();
         try (SqlSession session = engine.open(
                 new SqlEngine.SessionOptions(mount, Principals.name(key.principal()), key.principal(),
-                        ZoneOffset.UTC)
+                        ZoneOffset.UTC, true)
                         // The pages read times as UTC, also for a user who has a time zone.
                         .withSettings(Map.of("TimeZone", "UTC")))) {
             if (mode != Mode.WRITE) {

@@ -13,9 +13,9 @@ import org.apache.calcite.avatica.Meta;
 final class Batches {
     private Batches() {}
 
-    /** Returns a statement if the client may have it in a batch. As with pgJDBC, a client with PostgreSQL's behavior may have any. */
+    /** Returns a statement if the client may have it in a batch. As with pgJDBC, NoKV's driver may have any. */
     static PreparedSql admitted(ClientConnection c, PreparedSql prepared) {
-        boolean isAllowed = c.options.likePostgres()
+        boolean isAllowed = c.options.sendsText()
                 || (!prepared.returnsRows() && (c.options.instants() || prepared.kind() == PreparedSql.Kind.CHANGE));
         if (!isAllowed) {
             throw Failures.of("0A000", "NOT_A_CHANGE", (prepared.returnsRows()

@@ -166,13 +166,13 @@ final class ClientConnection {
         return session.idleMillis() > 0 ? Math.min(ofServer, session.idleMillis()) : ofServer;
     }
 
-    /** Prepares or executes a statement. An error aborts the transaction if the client has chosen PostgreSQL's behavior. */
+    /** Prepares or executes a statement. An error aborts the transaction. */
     <T> T runStatement(Function<ClientConnection, T> work) {
         isCommitting = false;
         try {
             return work.apply(this);
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-            if (options.likePostgres() && !isCommitting && !(e instanceof WaitFree.WouldWait)) {
+            if (!isCommitting && !(e instanceof WaitFree.WouldWait)) {
                 session.abortTransaction();
             }
             throw e;
@@ -181,7 +181,7 @@ final class ClientConnection {
 
     /** Returns a result in the form in which the client receives values. */
     SqlResult rowsForClient(SqlResult result, List<Column> columns) {
-        return options.likePostgres()
+        return options.sendsText()
                 ? new TextRows(result, columns, session.zone())
                 : JdbcRows.of(result, columns, options);
     }

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 record JdbcRows(SqlResult result, List<DataType> types, OpenOptions client) implements SqlResult {
     /**
      * The tenth of a nanosecond, in milliseconds. It marks a local timestamp that the client's zone skips, and whose instant therefore shows a later time.
-     * Drivers before 0.7.0 cut it off.
      */
     private static final BigDecimal SKIPPED = new BigDecimal("1e-7");
 

@@ -1,7 +1,7 @@
 package io.nokv.sql.avatica;
 
 import io.nokv.base.error.NokvException;
-import io.nokv.sql.type.Dialect;
+import io.nokv.base.format.ProductRelease;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -18,13 +18,11 @@ import java.util.Map;
  * @param statementTimeoutMillis limit of statements when neither they nor their connection name one; 0 for none
  * @param keptFrameBytes heap for rows that were sent and may have to be sent again, of all connections together
  * @param begun remembers transactions of which the client's driver does not know
- * @param dialect of sessions that do not choose one; {@code NOKV} leaves the choice to {@code settings} and the database
- * @param settings the defaults of other settings
+ * @param settings the defaults of the sessions' settings
  */
 public record MetaOptions(String defaultMount, String productVersion, int maxConnections,
         int maxStatementsPerConnection, int maxCursorsPerConnection, long idleNanos,
-        long statementTimeoutMillis, long keptFrameBytes, BegunTransactions begun, Dialect dialect,
-        Map<String, String> settings) {
+        long statementTimeoutMillis, long keptFrameBytes, BegunTransactions begun, Map<String, String> settings) {
     /** Upper bound of {@code maxConnections}. */
     public static final int MOST_CONNECTIONS = 100_000;
 
@@ -40,70 +38,53 @@ public record MetaOptions(String defaultMount, String productVersion, int maxCon
             int maxCursorsPerConnection, long idleNanos, long statementTimeoutMillis, long keptFrameBytes,
             BegunTransactions begun) {
         this(defaultMount, productVersion, maxConnections, maxStatementsPerConnection, maxCursorsPerConnection,
-                idleNanos, statementTimeoutMillis, keptFrameBytes, begun, Dialect.NOKV);
-    }
-
-    public MetaOptions(String defaultMount, String productVersion, int maxConnections, int maxStatementsPerConnection,
-            int maxCursorsPerConnection, long idleNanos, long statementTimeoutMillis, long keptFrameBytes,
-            BegunTransactions begun, Dialect dialect) {
-        this(defaultMount, productVersion, maxConnections, maxStatementsPerConnection, maxCursorsPerConnection,
-                idleNanos, statementTimeoutMillis, keptFrameBytes, begun, dialect, Map.of());
+                idleNanos, statementTimeoutMillis, keptFrameBytes, begun, Map.of());
     }
 
     /** 1,000 connections, 1,024 statements and 128 open results each, 30 minutes of idleness, an hour for a statement. */
     public static MetaOptions defaults() {
-        return new MetaOptions("", "0.10.0", 1_000, 1_024, 128, 30L * 60 * 1_000_000_000L, 3_600_000L, 64L << 20,
+        return new MetaOptions("", ProductRelease.CURRENT, 1_000, 1_024, 128, 30L * 60 * 1_000_000_000L, 3_600_000L, 64L << 20,
                 BegunTransactions.inMemory());
     }
 
     public MetaOptions withDefaultMount(String mount) {
         return new MetaOptions(mount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun, dialect, settings);
+                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun, settings);
     }
 
     public MetaOptions withLimits(int connections, int statementsPerConnection, int cursorsPerConnection) {
         return new MetaOptions(defaultMount, productVersion, connections, statementsPerConnection, cursorsPerConnection,
-                idleNanos, statementTimeoutMillis, keptFrameBytes, begun, dialect, settings);
+                idleNanos, statementTimeoutMillis, keptFrameBytes, begun, settings);
     }
 
     public MetaOptions withIdleNanos(long nanos) {
         return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, nanos, statementTimeoutMillis, keptFrameBytes, begun, dialect, settings);
+                maxCursorsPerConnection, nanos, statementTimeoutMillis, keptFrameBytes, begun, settings);
     }
 
     public MetaOptions withStatementTimeoutMillis(long millis) {
         return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, idleNanos, millis, keptFrameBytes, begun, dialect, settings);
+                maxCursorsPerConnection, idleNanos, millis, keptFrameBytes, begun, settings);
     }
 
     public MetaOptions withKeptFrameBytes(long bytes) {
         return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, bytes, begun, dialect, settings);
+                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, bytes, begun, settings);
     }
 
     public MetaOptions withBegunTransactions(BegunTransactions transactions) {
         return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, transactions, dialect,
-                settings);
-    }
-
-    /** Part of the released API. */
-    public MetaOptions withDialect(Dialect other) {
-        return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun, other, settings);
+                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, transactions, settings);
     }
 
     public MetaOptions withSettings(Map<String, String> values) {
         return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun, dialect, values);
+                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun, values);
     }
 
     /** Returns the values with which a session starts. */
     Map<String, String> defaultSettings() {
         Map<String, String> values = new HashMap<>(settings);
-        if (dialect != Dialect.NOKV) {
-            values.putIfAbsent(Dialect.SETTING, dialect.label());
-        }
         values.put("statement_timeout", Long.toString(Math.min(statementTimeoutMillis, Integer.MAX_VALUE)));
         return values;
     }

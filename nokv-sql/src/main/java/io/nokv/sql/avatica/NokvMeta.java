@@ -233,7 +233,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         try {
             String user = context.principal().isEmpty() ? open.user() : Principals.name(context.principal());
             session = engine.open(new SqlEngine.SessionOptions(mount, user, context.principal(), open.zone(),
-                    open.likePostgres()).withMaxStalenessMillis(open.maxStalenessMillis())
+                    true).withMaxStalenessMillis(open.maxStalenessMillis())
                     .withDefaults(options.defaultSettings()).withSettings(open.settings()));
             if (open.instants()) {
                 // Avatica's own driver receives no warnings.
@@ -287,7 +287,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
             }
             c.mayHaveCommittedEarly = false;
             SqlSession s = c.session;
-            checkSchema(wanted.getSchema(), defaultSchema(s));
+            checkSchema(wanted.getSchema());
             if (wanted.getCatalog() != null && !wanted.getCatalog().isEmpty()) {
                 throw Failures.of("3D000", "UNKNOWN_CATALOG",
                         "catalog '" + wanted.getCatalog() + "' does not exist; NoKV does not use catalogs");
@@ -301,21 +301,17 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
                 c.ranStatement = false;
             }
             return new ConnectionPropertiesImpl(s.autoCommit(), s.readOnly(), c.reportIsolation(),
-                    "", defaultSchema(s));
+                    "", Catalog.PUBLIC);
         });
     }
 
-    private static String defaultSchema(SqlSession session) {
-        return session.isPostgresMode() ? Catalog.PUBLIC : Catalog.SCHEMA;
-    }
-
-    private static void checkSchema(String wanted, String defaultSchema) {
-        if (wanted == null || wanted.isEmpty() || wanted.equalsIgnoreCase(defaultSchema)
+    private static void checkSchema(String wanted) {
+        if (wanted == null || wanted.isEmpty() || wanted.equalsIgnoreCase(Catalog.PUBLIC)
                 || wanted.equalsIgnoreCase(Catalog.SCHEMA)) {
             return;
         }
         if (wanted.equalsIgnoreCase(Catalog.ALL_MOUNTS)) {
-            throw Failures.of("0A000", "SCHEMA_NOT_SUPPORTED", "the default schema is always " + defaultSchema
+            throw Failures.of("0A000", "SCHEMA_NOT_SUPPORTED", "the default schema is always " + Catalog.PUBLIC
                     + "; to use schema " + wanted + ", qualify the table names with it");
         }
         throw Failures.of("3F000", "UNKNOWN_SCHEMA", "schema '" + wanted + "' does not exist");
@@ -414,7 +410,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         if (s.prepared != prepared) {
             s.memory.setStatement(prepared.sql(), prepared, COLUMN_BYTES * prepared.columns().size());
             s.prepared = prepared;
-            s.signature = WireTypes.signature(prepared, defaultSchema(c.session), c.options.likePostgres());
+            s.signature = WireTypes.signature(prepared, Catalog.PUBLIC, c.options.sendsText());
         }
         s.maxRows = Math.max(0, maxRowCount);
     }
@@ -487,7 +483,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
 
     private static Parameters parameters(ClientConnection c, OpenStatement s, List<TypedValue> values) {
         Parameters parameters = Parameters.of(s.prepared.parameters().size(), values, c.options.instants());
-        if (parameters.values().isEmpty() || c.options.likePostgres() || c.session.zone().equals(c.options.zone())) {
+        if (parameters.values().isEmpty() || c.options.sendsText() || c.session.zone().equals(c.options.zone())) {
             return parameters;
         }
         // Clients convert timestamps in the zone of their connection, also after SET TIME ZONE.
@@ -646,14 +642,11 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
     public Map<DatabaseProperty, Object> getDatabaseProperties(ConnectionHandle ch) {
         return on(ch.id, c -> {
             Map<DatabaseProperty, Object> map = new EnumMap<>(DatabaseProperty.class);
-            map.put(DatabaseProperty.GET_DATABASE_PRODUCT_NAME, c.options.likePostgres() ? "PostgreSQL" : "NoKV");
-            map.put(DatabaseProperty.GET_DATABASE_PRODUCT_VERSION, c.options.likePostgres()
+            map.put(DatabaseProperty.GET_DATABASE_PRODUCT_NAME, c.options.sendsText() ? "PostgreSQL" : "NoKV");
+            map.put(DatabaseProperty.GET_DATABASE_PRODUCT_VERSION, c.options.sendsText()
                     ? SettingRegistry.POSTGRES_VERSION + " (NoKV " + options.productVersion() + ")"
                     : options.productVersion());
-            map.put(DatabaseProperty.GET_DEFAULT_TRANSACTION_ISOLATION,
-                    c.session.isPostgresMode()
-                            ? Connection.TRANSACTION_READ_COMMITTED
-                            : Connection.TRANSACTION_REPEATABLE_READ);
+            map.put(DatabaseProperty.GET_DEFAULT_TRANSACTION_ISOLATION, Connection.TRANSACTION_READ_COMMITTED);
             map.put(DatabaseProperty.GET_NUMERIC_FUNCTIONS, "ABS,ACOS,ASIN,ATAN,ATAN2,CEILING,COS,COT,DEGREES,EXP,"
                     + "FLOOR,LOG,LOG10,MOD,PI,POWER,RADIANS,ROUND,SIGN,SIN,SQRT,TAN,TRUNCATE");
             map.put(DatabaseProperty.GET_STRING_FUNCTIONS, "ASCII,CHAR,CHAR_LENGTH,CHARACTER_LENGTH,CONCAT,LCASE,LEFT,"

@@ -1,9 +1,7 @@
 package io.nokv.sql.avatica;
 
 import io.nokv.fsmeta.api.CallContext;
-import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.setting.SettingRegistry;
-import io.nokv.sql.type.Dialect;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.HashMap;
@@ -19,10 +17,10 @@ import java.util.TreeMap;
  * @param zone of the session; UTC when the client names none
  * @param instants whether timestamps travel as instants; otherwise as the clocks of the zone show them, which is what
  *        Avatica's own client makes of them
- * @param likePostgres whether statements have the effects and values that they have on the PostgreSQL port
+ * @param sendsText whether values travel as PostgreSQL's texts, which NoKV's driver requests with {@code compatibility}
  * @param settings the values that the other properties give to settings of the session
  */
-record OpenOptions(String user, String mount, ZoneId zone, boolean instants, boolean likePostgres,
+record OpenOptions(String user, String mount, ZoneId zone, boolean instants, boolean sendsText,
         long maxStalenessMillis,
         Map<String, String> settings) {
     private static final int MAX_LENGTH = 1_024;
@@ -33,7 +31,7 @@ record OpenOptions(String user, String mount, ZoneId zone, boolean instants, boo
         String mount = "";
         ZoneId zone = ZoneOffset.UTC;
         boolean instants = false;
-        boolean likePostgres = false;
+        boolean sendsText = false;
         long staleness = 0;
         for (Map.Entry<String, String> e : new TreeMap<>(info).entrySet()) {
             String name = e.getKey();
@@ -49,11 +47,14 @@ record OpenOptions(String user, String mount, ZoneId zone, boolean instants, boo
                 case "snapshotViews" -> settings.put(SettingRegistry.SNAPSHOT_VIEWS, value);
                 case "timeZone", "timezone" -> zone = zone(name, value);
                 case "instants" -> instants = Boolean.parseBoolean(value);
-                case "compatibility" -> likePostgres = isPostgres(value);
+                case "compatibility" -> {
+                    requirePostgres(name, value);
+                    sendsText = true;
+                }
                 case "statementTimeoutMillis" ->
                     settings.put("statement_timeout", Long.toString(Math.min(millis(name, value), Integer.MAX_VALUE)));
                 case "maxStalenessMillis" -> staleness = millis(name, value);
-                case "dialect" -> settings.put(Dialect.SETTING, dialect(value).label());
+                case "dialect" -> requirePostgres(name, value);
                 case "password" -> {
                     if (!value.isEmpty()) {
                         throw Failures.of("28000", "PASSWORD_NOT_SUPPORTED",
@@ -68,26 +69,17 @@ record OpenOptions(String user, String mount, ZoneId zone, boolean instants, boo
             throw Failures.of("22023", "BAD_PROPERTY",
                     "connection property 'maxStalenessMillis' must be at most " + CallContext.MOST_STALENESS_MILLIS);
         }
-        if (likePostgres && !instants) {
+        if (sendsText && !instants) {
             throw Failures.of("22023", "BAD_PROPERTY", "connection property 'compatibility' needs NoKV's JDBC driver");
         }
-        return new OpenOptions(user, mount, zone, instants, likePostgres, staleness, settings);
+        return new OpenOptions(user, mount, zone, instants, sendsText, staleness, settings);
     }
 
-    private static boolean isPostgres(String value) {
-        if (!value.equals("postgresql") && !value.equals("nokv")) {
-            throw Failures.of("22023", "BAD_PROPERTY",
-                    "connection property 'compatibility' must be nokv or postgresql, not '" + shown(value) + "'");
-        }
-        return value.equals("postgresql");
-    }
-
-    private static Dialect dialect(String value) {
-        try {
-            return Dialect.parse(value);
-        } catch (SqlFailure _) {
-            throw Failures.of("22023", "BAD_PROPERTY",
-                    "connection property 'dialect' must be nokv or postgresql, not '" + shown(value) + "'");
+    private static void requirePostgres(String name, String value) {
+        if (!value.equalsIgnoreCase("postgresql")) {
+            throw Failures.of("22023", "BAD_PROPERTY", "connection property " + name + "=" + shown(value)
+                    + " is not supported: every session behaves as in PostgreSQL. Remove the property, and adapt the"
+                    + " program as the release notes of 0.10.0 describe");
         }
     }
 

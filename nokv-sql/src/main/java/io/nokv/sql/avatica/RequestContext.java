@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * @param responseMemory receives the size of the rows in the response, and is released by the transport; null if the response is not encoded
  * @param cookie null if the request did not come over HTTP
  * @param notices receives the notices of the statements that this request executes
- * @param session null unless the client is NoKV's driver of release 0.8.0 or later, over HTTP
+ * @param session null unless the client is NoKV's driver over HTTP
  * @param client null unless the request came to the JDBC port
  */
 public record RequestContext(String principal, String mount, long timeoutMillis, long maxRows,

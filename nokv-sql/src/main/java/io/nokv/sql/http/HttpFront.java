@@ -23,6 +23,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.util.ReferenceCountUtil;
+import io.nokv.base.format.ProductRelease;
 import io.nokv.base.login.FailedLogins;
 import io.nokv.base.memory.Reservation;
 import io.nokv.base.system.ClientListener;
@@ -79,6 +80,8 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
     private TransactionCookie cookie;
     /** The session headers of the request whose response is written next, or null. */
     private SessionHeaders session;
+    /** Whether that request has stated the client's release. The response then states the server's. */
+    private boolean statesRelease;
     /** The notices of that request. */
     private final NoticeHeaders notices = new NoticeHeaders();
 
@@ -238,6 +241,13 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
             return;
         }
         String path = new QueryStringDecoder(request.uri()).path();
+        // NoKV's driver has sent the first header in every release, and the second since 0.8.0.
+        if (headers.contains("X-Nokv-Connection") && !headers.contains(SessionHeaders.REQUEST)) {
+            refuse(ctx, bytes, false, Failures.of("08004", "CLIENT_TOO_OLD",
+                    ProductRelease.clientTooOld("the JDBC driver")));
+            return;
+        }
+        statesRelease = headers.contains(ProductRelease.HEADER);
         if (path.equals(LOGIN_PATH)) {
             logIn(ctx, keepAlive, bytes, caller(ctx, headers));
             return;
@@ -455,6 +465,9 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
         }
         if (session != null && session.state() != null) {
             response.headers().set(SessionHeaders.RESPONSE, session.state());
+        }
+        if (statesRelease) {
+            response.headers().set(ProductRelease.HEADER, ProductRelease.CURRENT);
         }
         session = null;
         cookie = null;

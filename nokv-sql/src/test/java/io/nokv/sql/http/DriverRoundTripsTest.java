@@ -32,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class DriverRoundTripsTest {
     private static final String QUERY = "SELECT * FROM t WHERE id = ?";
     private static final String UPDATE = "UPDATE t SET n = n + 1 WHERE id = ?";
-    private static final String AS_PGJDBC = "?compatibility=postgresql";
 
     private EndpointFixture fixture;
     private LossyProxy proxy;
@@ -53,8 +52,8 @@ final class DriverRoundTripsTest {
         fixture.close();
     }
 
-    private Connection connect(String properties) throws SQLException {
-        return DriverManager.getConnection(fixture.url(Way.OURS, proxy.port()) + properties);
+    private Connection connect() throws SQLException {
+        return DriverManager.getConnection(fixture.url(Way.OURS, proxy.port()));
     }
 
     /** Runs a statement as another process would, of which NoKV's driver learns nothing. */
@@ -98,10 +97,9 @@ final class DriverRoundTripsTest {
         assertEquals(state, assertThrows(SQLException.class, call).getSQLState());
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", AS_PGJDBC})
-    void repeatedStatementsNeedTheTripsOfPgJdbc(String properties) throws Throwable {
-        try (Connection c = connect(properties)) {
+    @Test
+    void repeatedStatementsNeedTheTripsOfPgJdbc() throws Throwable {
+        try (Connection c = connect()) {
             assertEquals(2, trips(() -> run(c, QUERY)));
             assertEquals(2, trips(() -> run(c, UPDATE)));
             // More rounds than the server's limit of open statements.
@@ -125,7 +123,7 @@ final class DriverRoundTripsTest {
 
     @Test
     void modesThatEndOrFailATransactionAreNotDeferred() throws Throwable {
-        try (Connection c = connect("")) {
+        try (Connection c = connect()) {
             c.setAutoCommit(false);
             run(c, UPDATE);
             assertFails("25001", () -> c.setReadOnly(true));
@@ -140,7 +138,7 @@ final class DriverRoundTripsTest {
 
     @Test
     void aLostResponseNeitherDropsNorRepeatsADeferredMode() throws Throwable {
-        try (Connection c = connect("")) {
+        try (Connection c = connect()) {
             run(c, UPDATE);
             c.setAutoCommit(false);
             proxy.loseNextAnswers(1);
@@ -155,7 +153,7 @@ final class DriverRoundTripsTest {
 
     @Test
     void preparingStillReportsAStatementThatHasBecomeInvalid() throws Throwable {
-        try (Connection c = connect(AS_PGJDBC); Connection second = connect("")) {
+        try (Connection c = connect(); Connection second = connect()) {
             c.setAutoCommit(false);
             execute(c, "CREATE TABLE undone AS SELECT * FROM t");
             run(c, "SELECT * FROM undone WHERE id = ?");
@@ -171,7 +169,7 @@ final class DriverRoundTripsTest {
 
     @Test
     void anOpenStatementIsPreparedAgainWhenItsColumnsChange() throws Throwable {
-        try (Connection c = connect(AS_PGJDBC); PreparedStatement s = c.prepareStatement(QUERY)) {
+        try (Connection c = connect(); PreparedStatement s = c.prepareStatement(QUERY)) {
             s.setInt(1, 1);
             assertEquals(2, s.executeQuery().getMetaData().getColumnCount());
             // More rounds than the server's limit of open statements.
@@ -195,7 +193,7 @@ final class DriverRoundTripsTest {
     @Test
     void eachEntryOfAFailedBatchCountsAsFailed() throws Throwable {
         int[] failed = {Statement.EXECUTE_FAILED, Statement.EXECUTE_FAILED, Statement.EXECUTE_FAILED};
-        try (Connection c = connect(AS_PGJDBC);
+        try (Connection c = connect();
                 Statement plain = c.createStatement();
                 PreparedStatement prepared = c.prepareStatement("INSERT INTO t VALUES (?, 0)")) {
             for (int round = 0; round < 2; round++) {
@@ -215,7 +213,7 @@ final class DriverRoundTripsTest {
 
     @Test
     void aRepeatedStatementHasTheColumnsThatAnotherProcessHasAdded() throws Throwable {
-        try (Connection c = connect("")) {
+        try (Connection c = connect()) {
             run(c, QUERY);
             elsewhere("ALTER TABLE t ADD COLUMN a int");
             try (PreparedStatement s = c.prepareStatement(QUERY)) {
@@ -234,11 +232,10 @@ final class DriverRoundTripsTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", AS_PGJDBC})
-    void anOpenStatementReadsStringsAsTheNewTypesOfTheirColumns(String properties) throws Throwable {
+    @Test
+    void anOpenStatementReadsStringsAsTheNewTypesOfTheirColumns() throws Throwable {
         elsewhere("CREATE TABLE codes (id int PRIMARY KEY, code int, seen date)");
-        try (Connection c = connect(properties);
+        try (Connection c = connect();
                 PreparedStatement insert = c.prepareStatement("INSERT INTO codes VALUES (?, ?, ?)");
                 Statement check = c.createStatement()) {
             elsewhere("ALTER TABLE codes ALTER COLUMN code TYPE text");
@@ -262,7 +259,7 @@ final class DriverRoundTripsTest {
 
     @Test
     void aRepeatedStatementRunsBatchesAndSeveralTimes() throws Throwable {
-        try (Connection c = connect("")) {
+        try (Connection c = connect()) {
             run(c, UPDATE);
             for (boolean startsWithBatch : List.of(true, false)) {
                 try (PreparedStatement s = c.prepareStatement(UPDATE)) {
@@ -280,7 +277,7 @@ final class DriverRoundTripsTest {
 
     @Test
     void closingAStatementFreesItsOpenResultAtOnce() throws Throwable {
-        try (Connection c = connect("")) {
+        try (Connection c = connect()) {
             for (int round = 0; round < 2; round++) {
                 try (PreparedStatement s = c.prepareStatement("SELECT * FROM generate_series(1, 5000)")) {
                     assertTrue(s.executeQuery().next());
@@ -293,7 +290,7 @@ final class DriverRoundTripsTest {
 
     @Test
     void aSessionThatHasTimedOutIsReportedByTheNextCall() throws Throwable {
-        try (Connection c = connect("")) {
+        try (Connection c = connect()) {
             execute(c, "SET idle_session_timeout = 50");
             Await.until("the session to end", () -> fixture.endpoint.connectionCount() == 0);
             assertFails("08003", () -> c.setAutoCommit(false));
@@ -310,7 +307,7 @@ final class DriverRoundTripsTest {
 
     @Test
     void theDefaultBatchGrowsUpToItsBytes() throws Throwable {
-        try (Connection c = connect(""); Statement s = c.createStatement()) {
+        try (Connection c = connect(); Statement s = c.createStatement()) {
             String narrow = "SELECT n, 'file-' || n FROM generate_series(1, 20000) n";
             int[] rows = {0};
             assertEquals(3, trips(() -> read(s, narrow, rows)));
@@ -327,7 +324,7 @@ final class DriverRoundTripsTest {
     @ValueSource(ints = {1500, 3001, 3002, 4500, 5001, 7777})
     void aGrownBatchDeliversTheSameRowsBeforeAnError(int failing) throws Throwable {
         String sql = "SELECT n, 1 / (n - " + failing + ") FROM generate_series(1, 9000) n";
-        try (Connection c = connect(""); Statement s = c.createStatement()) {
+        try (Connection c = connect(); Statement s = c.createStatement()) {
             int[] grown = {0};
             assertFails("22012", () -> read(s, sql, grown));
             s.setFetchSize(1_000);

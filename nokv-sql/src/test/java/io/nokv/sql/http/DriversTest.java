@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.jdbc.SearchPathCatalog;
 import io.nokv.sql.engine.TestSql;
 import io.nokv.sql.http.EndpointFixture.Way;
 import io.nokv.testing.Tier;
 import java.math.BigDecimal;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -79,17 +81,18 @@ public class DriversTest {
             assertEquals(true, r.getObject(6));
             assertArrayEquals(new byte[]{0, 1, -1, 127}, r.getBytes(7));
             assertEquals(1_700_000_000_123L, r.getTimestamp(8).getTime());
-            assertEquals("2023-11-14 22:13:20.123", r.getString(8));
+            String offset = way == Way.OURS ? "+00" : "";
+            assertEquals("2023-11-14 22:13:20.123" + offset, r.getString(8));
             assertEquals("2023-11-14", r.getString(9));
             assertEquals("12:34:56.789", r.getString(10));
             assertTrue(r.next());
             assertEquals("", r.getString(1));
             assertEquals(Long.MAX_VALUE, r.getLong(2));
             assertEquals(Integer.MIN_VALUE, r.getInt(3));
-            assertEquals("1.0", r.getString(4));
+            assertEquals(way == Way.OURS ? "1" : "1.0", r.getString(4));
             assertEquals("-0.001", r.getString(5));
             assertArrayEquals(new byte[0], r.getBytes(7));
-            assertEquals("1969-12-31 23:59:59.999", r.getString(8));
+            assertEquals("1969-12-31 23:59:59.999" + offset, r.getString(8));
             assertTrue(r.next());
             for (int i = 1; i <= 10; i++) {
                 assertNull(r.getObject(i), "column " + i);
@@ -374,9 +377,28 @@ public class DriversTest {
 
     @ParameterizedTest
     @EnumSource(Way.class)
+    void aFailedStatementAbortsItsTransaction(Way way) throws SQLException {
+        try (Connection c = fixture.connect(way); Statement s = c.createStatement()) {
+            s.execute("CREATE TABLE hot (id int)");
+            s.execute("CREATE TABLE cold (id int CHECK (id < 2))");
+            s.execute("INSERT INTO hot VALUES (1), (2)");
+            c.setAutoCommit(false);
+            assertEquals("23514", assertThrows(SQLException.class,
+                    () -> s.execute("INSERT INTO cold SELECT * FROM hot")).getSQLState());
+            assertEquals("25P02", assertThrows(SQLException.class, () -> s.execute("DELETE FROM hot")).getSQLState());
+            assertThrows(Exception.class, c::commit);
+            assertEquals(List.of("1", "2"), values(s.executeQuery("SELECT id FROM hot ORDER BY id"), "id"));
+            s.execute("DROP TABLE hot, cold");
+            c.commit();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Way.class)
     void metadataListsTablesColumnsAndTypes(Way way) throws SQLException {
         try (Connection c = fixture.connect(way)) {
-            try (ResultSet r = c.getMetaData().getTables(null, null, "%entries", new String[]{"TABLE"})) {
+            DatabaseMetaData lists = SearchPathCatalog.of(c);
+            try (ResultSet r = lists.getTables(null, null, "%entries", new String[]{"TABLE"})) {
                 assertTrue(r.next());
                 assertEquals("dentries", r.getString("TABLE_NAME"));
                 assertEquals("NOKV", r.getString("TABLE_SCHEM"));
@@ -385,7 +407,7 @@ public class DriversTest {
                 assertFalse(r.getString("REMARKS").isEmpty());
                 assertFalse(r.next());
             }
-            try (ResultSet r = c.getMetaData().getColumns(null, "nokv", "DENTRIES", "%")) {
+            try (ResultSet r = lists.getColumns(null, "nokv", "DENTRIES", "%")) {
                 assertTrue(r.next());
                 assertEquals("mount", r.getString("COLUMN_NAME"));
                 assertEquals("VARCHAR", r.getString("TYPE_NAME"));
@@ -399,20 +421,20 @@ public class DriversTest {
                 assertEquals(2, r.getInt("ORDINAL_POSITION"));
             }
             assertEquals(List.of("limit_bytes", "limit_inodes"),
-                    values(c.getMetaData().getColumns(null, null, "owner\\_quotas", "limit\\_%"), "COLUMN_NAME"));
-            try (ResultSet r = c.getMetaData().getTypeInfo()) {
+                    values(lists.getColumns(null, null, "owner\\_quotas", "limit\\_%"), "COLUMN_NAME"));
+            try (ResultSet r = lists.getTypeInfo()) {
                 int n = 0;
                 while (r.next()) {
                     n++;
                 }
                 assertEquals(10, n);
             }
-            assertEquals(List.of("ALL_MOUNTS", "NOKV"), values(c.getMetaData().getSchemas(), "TABLE_SCHEM"));
+            assertEquals(List.of("ALL_MOUNTS", "NOKV"), values(lists.getSchemas(), "TABLE_SCHEM"));
             assertEquals(List.of("ALL_MOUNTS"),
-                    values(c.getMetaData().getTables(null, "ALL_MOUNTS", "entries", null), "TABLE_SCHEM"));
+                    values(lists.getTables(null, "ALL_MOUNTS", "entries", null), "TABLE_SCHEM"));
             assertEquals(List.of("ALL_MOUNTS", "NOKV"),
-                    values(c.getMetaData().getColumns(null, "%", "entries", "size"), "TABLE_SCHEM"));
-            assertEquals(List.of("TABLE", "VIEW"), values(c.getMetaData().getTableTypes(), "TABLE_TYPE"));
+                    values(lists.getColumns(null, "%", "entries", "size"), "TABLE_SCHEM"));
+            assertEquals(List.of("TABLE", "VIEW"), values(lists.getTableTypes(), "TABLE_TYPE"));
         }
     }
 

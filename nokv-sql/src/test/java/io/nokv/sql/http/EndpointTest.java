@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.sql.avatica.MetaOptions;
+import io.nokv.sql.avatica.SessionHeaders;
 import io.nokv.sql.engine.TestSql;
 import io.nokv.sql.http.EndpointFixture.Way;
 import io.nokv.testing.Await;
@@ -212,9 +213,18 @@ class EndpointTest {
             ask(f, "{\"request\":\"closeConnection\",\"connectionId\":\"c\"}", bob);
             assertEquals(1, f.endpoint.connectionCount(), "bob cannot close it");
             String key = "X-Nokv-Request-Id";
-            ask(f, execute("c", 1, TestSql.FILES), "Authorization", "alice", key, "7", "X-Nokv-Connection", "c");
+            ask(f, execute("c", 1, TestSql.FILES), "Authorization", "alice", key, "7", "X-Nokv-Connection", "c", SessionHeaders.REQUEST, "0");
             refused(ask(f, execute("c", 1, TestSql.FILES), "Authorization", "bob", key, "7", "X-Nokv-Connection",
-                    "c"), "08003", "not open");
+                    "c", SessionHeaders.REQUEST, "0"), "08003", "not open");
+        }
+    }
+
+    @Test
+    void aDriverWithoutTheHeadersOfTheSupportedReleasesIsRejectedByName() throws Exception {
+        try (EndpointFixture f = new EndpointFixture()) {
+            refused(ask(f, open("c", ""), "X-Nokv-Connection", "c", "X-Nokv-Request-Id", "r1"), "08004",
+                    "upgrade it to NoKV 0.9.0 or later");
+            assertEquals(0, f.endpoint.connectionCount());
         }
     }
 
@@ -223,18 +233,18 @@ class EndpointTest {
         try (EndpointFixture f = new EndpointFixture()) {
             ask(f, open("c", ""));
             ask(f, execute("c", 1, TestSql.insert("a", 0)));
-            String[] id = {"X-Nokv-Connection", "c", "X-Nokv-Request-Id", "r1"};
+            String[] id = {"X-Nokv-Connection", "c", SessionHeaders.REQUEST, "0", "X-Nokv-Request-Id", "r1"};
             String increment = execute("c", 2, TestSql.grow("a"));
             byte[] first = post(f, increment, id).body();
             assertArrayEquals(first, post(f, increment, id).body());
             assertEquals(1, f.engine.sizeOf("a"));
-            post(f, increment, "X-Nokv-Connection", "c", "X-Nokv-Request-Id", "r2");
+            post(f, increment, "X-Nokv-Connection", "c", SessionHeaders.REQUEST, "0", "X-Nokv-Request-Id", "r2");
             assertEquals(2, f.engine.sizeOf("a"));
             List<CompletableFuture<HttpResponse<byte[]>>> all = new ArrayList<>();
             for (int i = 0; i < 20; i++) {
                 all.add(http.sendAsync(
                         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + f.port() + "/"))
-                                .headers("X-Nokv-Connection", "c", "X-Nokv-Request-Id", "r3")
+                                .headers("X-Nokv-Connection", "c", SessionHeaders.REQUEST, "0", "X-Nokv-Request-Id", "r3")
                                 .POST(HttpRequest.BodyPublishers.ofString(increment)).build(),
                         HttpResponse.BodyHandlers.ofByteArray()));
             }

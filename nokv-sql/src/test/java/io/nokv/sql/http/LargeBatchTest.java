@@ -22,13 +22,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Batches and statements of NoKV's driver that exceed the server's limit for a request. */
 @Tag(Tier.SYSTEM)
 final class LargeBatchTest {
-    private static final String AS_PGJDBC = "?compatibility=postgresql";
     private static final int REQUEST_BYTES = 4_096;
     private static final int ROWS = 200;
     private static final String TEXT = "é".repeat(50);
@@ -40,7 +37,7 @@ final class LargeBatchTest {
     @BeforeEach
     void createTable() throws SQLException {
         fixture.engine.enablePostgresMode();
-        try (Connection c = connect("")) {
+        try (Connection c = connect()) {
             execute(c, "CREATE TABLE t (id int PRIMARY KEY, v text); INSERT INTO t VALUES (0, 'old')");
         }
     }
@@ -50,8 +47,8 @@ final class LargeBatchTest {
         fixture.close();
     }
 
-    private Connection connect(String properties) throws SQLException {
-        return DriverManager.getConnection(fixture.url(Way.OURS, fixture.port()) + properties);
+    private Connection connect() throws SQLException {
+        return DriverManager.getConnection(fixture.url(Way.OURS, fixture.port()));
     }
 
     private static void execute(Connection c, String sql) throws SQLException {
@@ -61,7 +58,7 @@ final class LargeBatchTest {
     }
 
     private int committedRows() throws SQLException {
-        try (Connection other = connect("");
+        try (Connection other = connect();
                 Statement s = other.createStatement();
                 ResultSet count = s.executeQuery("SELECT count(*) FROM t")) {
             assertTrue(count.next());
@@ -90,10 +87,9 @@ final class LargeBatchTest {
         assertEquals(state, assertThrows(SQLException.class, call).getSQLState());
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", AS_PGJDBC})
-    void aDividedBatchIsAtomicInAutocommitMode(String properties) throws SQLException {
-        try (Connection c = connect(properties)) {
+    @Test
+    void aDividedBatchIsAtomicInAutocommitMode() throws SQLException {
+        try (Connection c = connect()) {
             assertFails("23505", inserts(c, 0, TEXT)::executeBatch);
             assertFails("54000", inserts(c, ROWS, OVERSIZED)::executeBatch);
             assertEquals(1, committedRows());
@@ -113,10 +109,9 @@ final class LargeBatchTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", AS_PGJDBC})
-    void aDividedBatchBelongsToTheOpenTransaction(String properties) throws SQLException {
-        try (Connection c = connect(properties)) {
+    @Test
+    void aDividedBatchBelongsToTheOpenTransaction() throws SQLException {
+        try (Connection c = connect()) {
             c.setAutoCommit(false);
             execute(c, "DELETE FROM t");
             inserts(c, ROWS, TEXT).executeBatch();
@@ -126,10 +121,9 @@ final class LargeBatchTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", AS_PGJDBC})
-    void aDividedBatchMayEndAndBeginTransactions(String properties) throws SQLException {
-        try (Connection c = connect(properties); Statement s = c.createStatement()) {
+    @Test
+    void aDividedBatchMayEndAndBeginTransactions() throws SQLException {
+        try (Connection c = connect(); Statement s = c.createStatement()) {
             addInserts(s, 1);
             s.addBatch("COMMIT");
             addInserts(s, 1 + ROWS);
@@ -148,7 +142,7 @@ final class LargeBatchTest {
 
     @Test
     void aRejectedRequestAbortsTheTransactionAsInPostgres() throws SQLException {
-        try (Connection c = connect(AS_PGJDBC)) {
+        try (Connection c = connect()) {
             c.setAutoCommit(false);
             String query = "SELECT '" + OVERSIZED + "'";
             for (Executable rejected : new Executable[]{() -> inserts(c, ROWS, OVERSIZED).executeBatch(),
@@ -161,17 +155,6 @@ final class LargeBatchTest {
             execute(c, "DELETE FROM t; SAVEPOINT s");
             assertFails("54000", () -> execute(c, query));
             execute(c, "ROLLBACK TO s");
-            c.commit();
-            assertEquals(0, committedRows());
-        }
-    }
-
-    @Test
-    void withoutThePropertyARejectedRequestLeavesTheTransactionOpen() throws SQLException {
-        try (Connection c = connect("")) {
-            c.setAutoCommit(false);
-            execute(c, "DELETE FROM t");
-            assertFails("54000", () -> execute(c, "SELECT '" + OVERSIZED + "'"));
             c.commit();
             assertEquals(0, committedRows());
         }

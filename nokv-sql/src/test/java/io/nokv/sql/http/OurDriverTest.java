@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.jdbc.SearchPathCatalog;
 import io.nokv.sql.engine.TestSql;
 import io.nokv.sql.http.EndpointFixture.Way;
 import io.nokv.testing.Await;
@@ -30,11 +31,13 @@ import java.sql.SQLTimeoutException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.SQLTransientConnectionException;
 import java.sql.Statement;
+import java.sql.Timestamp;
 import java.sql.Types;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
+import java.util.Calendar;
 import java.util.List;
 import java.util.Properties;
 import java.util.TimeZone;
@@ -335,12 +338,12 @@ class OurDriverTest {
     void keysIndexesAndFunctionsAreReported() throws SQLException {
         try (Connection c = connect()) {
             update(c, "CREATE INDEX by_label ON xattrs (value) WHERE name = 'user.label'");
-            DatabaseMetaData meta = c.getMetaData();
+            DatabaseMetaData meta = SearchPathCatalog.of(c);
             assertEquals(List.of("mount", "name", "parent"),
                     DriversTest.values(meta.getPrimaryKeys(null, "NOKV", "dentries"), "COLUMN_NAME"));
             assertEquals(List.of("1", "3", "2"),
                     DriversTest.values(meta.getPrimaryKeys(null, "NOKV", "dentries"), "KEY_SEQ"));
-            assertEquals(List.of("false", "false", "false"),
+            assertEquals(List.of("f", "f", "f"),
                     DriversTest.values(meta.getIndexInfo(null, null, "XATTRS", true, true), "NON_UNIQUE"));
             try (ResultSet r = meta.getIndexInfo(null, null, "XATTRS", false, true)) {
                 assertTrue(r.next() && r.next() && r.next() && r.next());
@@ -350,7 +353,7 @@ class OurDriverTest {
                 assertEquals("name = 'user.label'", r.getString("FILTER_CONDITION"));
                 assertFalse(r.next());
             }
-            try (ResultSet r = c.getMetaData().getFunctions(null, null, "du")) {
+            try (ResultSet r = meta.getFunctions(null, null, "du")) {
                 assertTrue(r.next());
                 assertEquals("DU", r.getString("FUNCTION_NAME"));
                 assertTrue(r.getString("REMARKS").startsWith("DU("));
@@ -359,12 +362,12 @@ class OurDriverTest {
             try (ResultSet r = c.getMetaData().getImportedKeys(null, null, "files")) {
                 assertFalse(r.next());
             }
-            assertEquals("NoKV", c.getMetaData().getDatabaseProductName());
-            assertEquals(c.getMetaData().getDriverVersion(), c.getMetaData().getDatabaseProductVersion());
+            assertEquals("PostgreSQL", c.getMetaData().getDatabaseProductName());
+            assertTrue(meta.getDatabaseProductVersion().endsWith("(NoKV " + meta.getDriverVersion() + ")"));
             assertEquals("NoKV JDBC Driver", c.getMetaData().getDriverName());
             assertTrue(c.getMetaData().storesLowerCaseIdentifiers());
             assertTrue(c.getMetaData().supportsTransactions());
-            assertEquals("NOKV", c.getSchema());
+            assertEquals("public", c.getSchema());
         }
     }
 
@@ -416,6 +419,25 @@ class OurDriverTest {
         }
     }
 
+    @Test
+    void aCalendarGivesTheZoneOfATimestamp() throws SQLException {
+        Timestamp noon = Timestamp.from(Instant.parse("2026-07-01T12:00:00Z"));
+        Calendar utc = Calendar.getInstance(TimeZone.getTimeZone("UTC"));
+        try (Connection c = DriverManager
+                .getConnection(fixture.url(Way.OURS, fixture.port()) + "?timeZone=Europe/Berlin");
+                Statement s = c.createStatement()) {
+            s.execute("CREATE TABLE events (at timestamp)");
+            try (PreparedStatement insert = c.prepareStatement("INSERT INTO events VALUES (?)")) {
+                insert.setTimestamp(1, noon, utc);
+                insert.executeUpdate();
+            }
+            ResultSet stored = s.executeQuery("SELECT at FROM events");
+            assertTrue(stored.next());
+            assertEquals("2026-07-01 12:00:00", stored.getString(1));
+            assertEquals(noon, stored.getTimestamp(1, utc));
+        }
+    }
+
     /** Whatever zone the program runs in. */
     @Test
     void timesAreShownInTheZoneOfTheConnection() throws SQLException {
@@ -428,21 +450,21 @@ class OurDriverTest {
                         Statement s = c.createStatement();
                         ResultSet r = s.executeQuery(TestSql.EVERY_TYPE)) {
                     assertTrue(r.next());
-                    assertEquals("2023-11-14 22:13:20.123", r.getString("c_timestamp"));
+                    assertEquals("2023-11-14 22:13:20.123+00", r.getString("c_timestamp"));
                     assertEquals(1_700_000_000_123L, r.getTimestamp("c_timestamp").getTime());
                     assertEquals(LocalDateTime.parse("2023-11-14T22:13:20.123"),
                             r.getObject("c_timestamp", LocalDateTime.class));
                     assertEquals(Instant.ofEpochMilli(1_700_000_000_123L), r.getObject("c_timestamp", Instant.class));
                     assertEquals("2023-11-14", r.getObject("c_date", java.time.LocalDate.class).toString());
                     assertEquals("12:34:56.789", r.getObject("c_time", java.time.LocalTime.class).toString());
-                    try (PreparedStatement p = c.prepareStatement(TestSql.echo("TIMESTAMP"))) {
+                    try (PreparedStatement p = c.prepareStatement(TestSql.echo("TIMESTAMPTZ"))) {
                         for (Object value : new Object[]{LocalDateTime.parse("2001-02-03T04:05:06.789"),
                                 OffsetDateTime.parse("2001-02-03T05:05:06.789+01:00"),
                                 Instant.parse("2001-02-03T04:05:06.789Z")}) {
                             p.setObject(1, value);
                             ResultSet echo = p.executeQuery();
                             assertTrue(echo.next());
-                            assertEquals("2001-02-03 04:05:06.789", echo.getString(1));
+                            assertEquals("2001-02-03 04:05:06.789+00", echo.getString(1));
                         }
                     }
                 }
@@ -460,7 +482,7 @@ class OurDriverTest {
             assertTrue(r.next());
             assertEquals(42, r.getObject("c_bigint", Integer.class));
             assertEquals(42L, r.getObject("c_bigint"));
-            assertEquals("00 01 ff 7f".replace(" ", ""), r.getString("c_varbinary"), "bytes as text are hexadecimal");
+            assertEquals("\\x0001ff7f", r.getString("c_varbinary"), "bytes as text are hexadecimal");
             assertArrayEquals(new byte[]{0, 1, -1, 127}, r.getObject("c_varbinary", byte[].class));
             SQLException e = assertThrows(SQLException.class, () -> r.getObject("c_bigint", Instant.class));
             assertTrue(e.getMessage().contains("cannot be read as java.time.Instant"), e.getMessage());
@@ -506,9 +528,9 @@ class OurDriverTest {
             assertEquals(1, c.prepareStatement("DELETE FROM files", Statement.NO_GENERATED_KEYS).executeUpdate());
             assertThrows(SQLFeatureNotSupportedException.class, c::createBlob);
             s.addBatch(TestSql.insert("a", 1));
-            s.addBatch(TestSql.FILES);
+            s.addBatch(TestSql.insert("a", 2));
             BatchUpdateException batch = assertThrows(BatchUpdateException.class, s::executeBatch);
-            assertEquals("0A000", batch.getSQLState());
+            assertEquals("23505", batch.getSQLState());
             assertEquals(0, fixture.engine.fileCount());
             SQLException unset = assertThrows(SQLException.class,
                     () -> c.prepareStatement(TestSql.SIZE).executeQuery());
@@ -524,7 +546,7 @@ class OurDriverTest {
             assertTrue(text.next());
             SQLException noNumber = assertThrows(SQLException.class, () -> text.getInt(1));
             assertEquals("22005", noNumber.getSQLState());
-            assertEquals("cannot read column 1 as the requested type: cannot convert to long", noNumber.getMessage());
+            assertEquals("column 1 (varchar) cannot be read as long", noNumber.getMessage());
         }
     }
 

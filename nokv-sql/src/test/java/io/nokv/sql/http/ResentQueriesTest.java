@@ -108,7 +108,7 @@ class ResentQueriesTest {
 
     @Test
     void anAdvisoryLockIsTakenOnce() throws SQLException {
-        assertEquals(List.of("true"), resent("SELECT (SELECT pg_try_advisory_lock(1)), " + PADDING));
+        assertEquals(List.of("t"), resent("SELECT (SELECT pg_try_advisory_lock(1)), " + PADDING));
         assertEquals(List.of("true"), firstColumn("SELECT pg_advisory_unlock(1)"));
         assertEquals(List.of("false"), firstColumn("SELECT pg_advisory_unlock(1)"));
     }

@@ -172,7 +172,9 @@ final class ZoneChecks {
         }
         expect("LocalDate", here.toLocalDate(), row(time, r -> r.getObject(1, LocalDate.class)));
         expect("getDate", here.toLocalDate().toString(), row(time, r -> r.getDate(1)).toString());
-        expect("getTime", here.toLocalTime().withNano(0), row(time, r -> r.getTime(1)).toLocalTime());
+        // As in pgJDBC, the Time has the value's own offset on 1 January 1970.
+        expect("getTime", here.toOffsetDateTime().with(LocalDate.EPOCH).toInstant().toEpochMilli(),
+                row(time, r -> r.getTime(1)).getTime());
         expect("CAST AS DATE", here.toLocalDate().toString(), row(time, r -> r.getDate(2)).toString());
         expect("CAST AS TIME", here.toLocalTime(), row(time, r -> r.getObject(3, LocalTime.class)));
         expect("EXTRACT", here.getHour(), row(time, r -> r.getInt(5)));

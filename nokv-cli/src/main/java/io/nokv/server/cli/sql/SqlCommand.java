@@ -169,5 +169,4 @@ public final class SqlCommand implements Callable<Integer> {
         return new String(commandLine, StandardCharsets.ISO_8859_1)
                 .contains(new String(statement.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
     }
-
 }

@@ -133,7 +133,7 @@ public class ConnectionArguments extends ConfigArguments {
         choice();
         String given = givenJdbcUrl();
         if (given != null) {
-            Matcher file = Pattern.compile("jdbc:nokv:file:([^;:\\x00]+)(;.*)?").matcher(given);
+            Matcher file = Pattern.compile("jdbc:nokv:file:([^;?:\\x00]+)([;?].*)?").matcher(given);
             if (file.matches()) {
                 announceCreation(terminal(), Path.of(file.group(1)).toAbsolutePath());
             }
@@ -145,9 +145,9 @@ public class ConnectionArguments extends ConfigArguments {
             return found.jdbcUrl(chosen);
         }
         requireFiles();
-        if (dataDirectory().toString().contains(";")) {
+        if (dataDirectory().toString().contains(";") || dataDirectory().toString().contains("?")) {
             throw new CommandFailure(ExitCode.FAILED, "cannot run SQL in " + dataDirectory()
-                    + " without a server, because its path contains a semicolon; rename the directory, or start nokv server");
+                    + " without a server, because its path contains a semicolon or a question mark; rename the directory, or start nokv server");
         }
         announceCreation();
         EmbeddedDatabases.useRetentionOf(config(), dataDirectory());
