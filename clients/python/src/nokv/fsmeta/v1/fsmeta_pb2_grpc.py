@@ -675,6 +675,11 @@ class FSMetadataStub(object):
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FinalizeUpgradeRequest.SerializeToString,
                 response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.StorageFormatInfo.FromString,
                 )
+        self.CheckUpgrade = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/CheckUpgrade',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CheckUpgradeRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CheckUpgradeResponse.FromString,
+                )
         self.Pipeline = channel.stream_stream(
                 '/nokv.fsmeta.v1.FSMetadata/Pipeline',
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.PipelineRequest.SerializeToString,
@@ -1693,8 +1698,16 @@ class FSMetadataServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def FinalizeUpgrade(self, request, context):
-        """Activates the newest storage format, as `nokv upgrade` does. Only administrators can call it. Errors: NOT_PERMITTED,
+        """Activates the newest storage format and private files, as `nokv upgrade` does. Only administrators can call it. Errors: NOT_PERMITTED,
         UNSUPPORTED if a server of the database may run an earlier release, LOCKED during a dump of a PostgreSQL store.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def CheckUpgrade(self, request, context):
+        """Lists the entries of a mount that FinalizeUpgrade would make private, a page at a time. Only administrators can call it.
+        Errors: NOT_PERMITTED, MOUNT_NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -2372,6 +2385,11 @@ def add_FSMetadataServicer_to_server(servicer, server):
                     servicer.FinalizeUpgrade,
                     request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FinalizeUpgradeRequest.FromString,
                     response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.StorageFormatInfo.SerializeToString,
+            ),
+            'CheckUpgrade': grpc.unary_unary_rpc_method_handler(
+                    servicer.CheckUpgrade,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CheckUpgradeRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CheckUpgradeResponse.SerializeToString,
             ),
             'Pipeline': grpc.stream_stream_rpc_method_handler(
                     servicer.Pipeline,
@@ -4630,6 +4648,23 @@ class FSMetadata(object):
         return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/FinalizeUpgrade',
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FinalizeUpgradeRequest.SerializeToString,
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.StorageFormatInfo.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def CheckUpgrade(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/CheckUpgrade',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CheckUpgradeRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CheckUpgradeResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

@@ -113,4 +113,7 @@ public interface LocalNamespace extends Namespace {
     default PrivateEntries privateEntries(String mount) {
         return PrivateEntries.NONE;
     }
+
+    /** Returns whether a mount has got {@link MountOption#PRIVATE_FILES} from an upgrade. Its versions without the option then have no private entries. */
+    boolean sharesHistory(String mount);
 }

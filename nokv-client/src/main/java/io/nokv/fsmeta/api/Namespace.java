@@ -51,14 +51,25 @@ public interface Namespace extends AutoCloseable {
     }
 
     /**
-     * Activates the newest storage format, so that earlier releases can no longer open the database. Idempotent.
+     * Activates the newest storage format, so that earlier releases can no longer open the database. The mounts of earlier
+     * releases then get {@link MountOption#PRIVATE_FILES}, which takes a scan of their inodes. Idempotent.
      *
+     * @param keepsShared whether all existing entries stay shared, also those that {@link #checkUpgrade} lists
      * @throws NamespaceException UNSUPPORTED if a server of the database may run an earlier release; NOT_PERMITTED unless
      *         the user is an administrator
      */
+    FormatStatus finalizeUpgrade(boolean keepsShared);
+
     default FormatStatus finalizeUpgrade() {
-        throw NamespaceException.notImplemented(this, "finalizeUpgrade");
+        return finalizeUpgrade(false);
     }
+
+    /**
+     * Returns a page of the entries of a mount that {@link #finalizeUpgrade()} would make private. Only for administrators.
+     *
+     * @param from 0, or the {@code next} of the previous page
+     */
+    UpgradeCheck checkUpgrade(String mount, long from);
 
     // ---- mounts -----------------------------------------------------------------------------------------------
 

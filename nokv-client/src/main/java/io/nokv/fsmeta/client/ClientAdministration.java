@@ -14,6 +14,7 @@ import io.nokv.fsmeta.api.OwnedObjects;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TableRestore;
+import io.nokv.fsmeta.api.UpgradeCheck;
 import io.nokv.fsmeta.api.UsageReport;
 import io.nokv.fsmeta.api.WriteLimits;
 import io.nokv.fsmeta.api.XattrIndex;
@@ -29,6 +30,8 @@ import io.nokv.fsmeta.grpc.wire.WireUsage;
 import io.nokv.fsmeta.grpc.wire.WireValues;
 import io.nokv.proto.fsmeta.v1.ChangeAuthorityRequest;
 import io.nokv.proto.fsmeta.v1.CheckDatabaseRequest;
+import io.nokv.proto.fsmeta.v1.CheckUpgradeRequest;
+import io.nokv.proto.fsmeta.v1.CheckUpgradeResponse;
 import io.nokv.proto.fsmeta.v1.CheckUsageRequest;
 import io.nokv.proto.fsmeta.v1.CreateIndexRequest;
 import io.nokv.proto.fsmeta.v1.DropIndexRequest;
@@ -73,8 +76,18 @@ public sealed interface ClientAdministration extends Namespace permits Namespace
     }
 
     @Override
-    default FormatStatus finalizeUpgrade() {
-        return format(connection().call(Rpc.FINALIZE_UPGRADE, FinalizeUpgradeRequest.getDefaultInstance()));
+    default FormatStatus finalizeUpgrade(boolean keepsShared) {
+        return format(connection().call(Rpc.FINALIZE_UPGRADE, 
+                FinalizeUpgradeRequest.newBuilder().setKeepShared(keepsShared).build()));
+    }
+
+    @Override
+    default UpgradeCheck checkUpgrade(String mount, long from) {
+        CheckUpgradeResponse page = connection().call(Rpc.CHECK_UPGRADE,
+                CheckUpgradeRequest.newBuilder().setMount(mount).setFromInode(from).build());
+        return new UpgradeCheck(page.getEntriesList().stream()
+                .map(entry -> new UpgradeCheck.LostEntry(entry.getPath(), entry.getCreator())).toList(),
+                page.getNextInode());
     }
 
     private static FormatStatus format(StorageFormatInfo info) {

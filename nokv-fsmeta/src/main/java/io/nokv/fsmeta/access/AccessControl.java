@@ -3,6 +3,7 @@ package io.nokv.fsmeta.access;
 import io.nokv.fsmeta.api.Actor;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.PrivateEntries;
@@ -32,6 +33,11 @@ public final class AccessControl {
 
     PrivateEntries privateEntries(String mount) {
         return all.privateEntries(mount);
+    }
+
+    /** Returns whether the version of a view precedes the upgrade that has given a mount private files. */
+    boolean precedesPrivateFiles(NamespaceView view, String mount) {
+        return all.sharesHistory(mount) && !view.mount(mount).has(MountOption.PRIVATE_FILES);
     }
 
     GrantHistory grantHistory(String mount) {

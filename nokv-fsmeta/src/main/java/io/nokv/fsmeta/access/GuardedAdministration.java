@@ -16,6 +16,7 @@ import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TableRestore;
+import io.nokv.fsmeta.api.UpgradeCheck;
 import io.nokv.fsmeta.api.UsageReport;
 import io.nokv.fsmeta.api.WriteLimitSearch;
 import io.nokv.fsmeta.api.WriteLimits;
@@ -63,8 +64,13 @@ interface GuardedAdministration extends GuardedCalls {
     }
 
     @Override
-    default FormatStatus finalizeUpgrade() {
-        return guard().administer("finalize an upgrade").finalizeUpgrade();
+    default FormatStatus finalizeUpgrade(boolean keepsShared) {
+        return guard().administer("finalize an upgrade").finalizeUpgrade(keepsShared);
+    }
+
+    @Override
+    default UpgradeCheck checkUpgrade(String mount, long from) {
+        return guard().administer("check an upgrade").checkUpgrade(mount, from);
     }
 
     @Override

@@ -241,4 +241,10 @@ interface GuardedReads extends GuardedCalls {
         rights().requireRead(mount);
         return all().privateEntries(mount);
     }
+
+    @Override
+    default boolean sharesHistory(String mount) {
+        rights().requireRead(mount);
+        return all().sharesHistory(mount);
+    }
 }

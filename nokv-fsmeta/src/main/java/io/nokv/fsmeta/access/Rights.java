@@ -251,12 +251,16 @@ final class Rights {
 
     /** Returns the filter for the contents of a view without access control, or null if no private file limits the user. */
     PrivateFilter privateFiles(NamespaceView view, String mount) {
-        return privateEntries(mount) == PrivateEntries.NONE ? null : new PrivateFilter(view, mount, id);
+        return privateEntries(mount) == PrivateEntries.NONE ? null : filterOf(view, mount);
     }
 
     /** Works like {@link #privateFiles}, for the entries of directories. */
     PrivateFilter privateDirectories(NamespaceView view, String mount) {
-        return privateEntries(mount) == PrivateEntries.DIRECTORIES ? new PrivateFilter(view, mount, id) : null;
+        return privateEntries(mount) == PrivateEntries.DIRECTORIES ? filterOf(view, mount) : null;
+    }
+
+    private PrivateFilter filterOf(NamespaceView view, String mount) {
+        return access.precedesPrivateFiles(view, mount) ? null : new PrivateFilter(view, mount, id);
     }
 
     /** Returns whether an inode with these attributes is private to another login, and the user must not read it. */

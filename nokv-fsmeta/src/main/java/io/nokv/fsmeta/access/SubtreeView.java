@@ -22,7 +22,6 @@ import io.nokv.fsmeta.api.NamespaceView.InodeXattr;
 import io.nokv.fsmeta.api.NamespaceView.PathFilter;
 import io.nokv.fsmeta.api.NamespaceView.TreeEntry;
 import io.nokv.fsmeta.api.NamespaceView.UnlinkedFile;
-import io.nokv.fsmeta.api.PrivateEntries;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RegionScans;
@@ -136,7 +135,7 @@ final class SubtreeView {
 
     boolean isOf(Set<Long> directories, Rights rights) {
         return grants.equals(directories) && Objects.equals(rights.identity(), identity())
-                && (privacy != null) == (rights.privateEntries(mount) == PrivateEntries.DIRECTORIES);
+                && (privacy != null) == (rights.privateDirectories(all, mount) != null);
     }
 
     long version() {

@@ -18,12 +18,14 @@ import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TableRestore;
+import io.nokv.fsmeta.api.UpgradeCheck;
 import io.nokv.fsmeta.api.UsageReport;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.auth.Authorities;
 import io.nokv.fsmeta.exec.index.MountIndexes;
 import io.nokv.fsmeta.exec.mount.OwnedInventory;
+import io.nokv.fsmeta.exec.mount.PrivacyConversion;
 import io.nokv.fsmeta.exec.mount.SourceTable;
 import io.nokv.fsmeta.exec.mount.ViewTable;
 import io.nokv.fsmeta.exec.scan.RecordedScans;
@@ -75,11 +77,21 @@ interface ExecutorAdministration extends ExecutorCalls {
     }
 
     @Override
-    default FormatStatus finalizeUpgrade() {
+    default FormatStatus finalizeUpgrade(boolean keepsShared) {
         return gate().change(() -> {
             parts().runner.finalizeUpgrade();
+            privacyConversion().run(keepsShared);
             return new FormatStatus(parts().runner.activeFormat(), StorageFormat.NEWEST);
         });
+    }
+
+    @Override
+    default UpgradeCheck checkUpgrade(String mount, long from) {
+        return gate().call(() -> privacyConversion().check(mount, from));
+    }
+
+    private PrivacyConversion privacyConversion() {
+        return new PrivacyConversion(parts().runner, parts().mounts, parts().transactions, parts().users);
     }
 
     @Override

@@ -213,4 +213,9 @@ interface ExecutorReads extends ExecutorCalls {
             throw NamespaceException.of(e);
         }
     }
+
+    @Override
+    default boolean sharesHistory(String mount) {
+        return gate().call(() -> parts().mounts.sharesHistory(mount));
+    }
 }

@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotRetention;
+import io.nokv.fsmeta.api.UpgradeCheck;
 import io.nokv.fsmeta.api.WriteLimits;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireAuthorities;
@@ -26,6 +27,8 @@ import io.nokv.fsmeta.grpc.wire.WireValues;
 import io.nokv.proto.fsmeta.v1.AuthorityInfo;
 import io.nokv.proto.fsmeta.v1.ChangeAuthorityRequest;
 import io.nokv.proto.fsmeta.v1.ChangeSourceRequest;
+import io.nokv.proto.fsmeta.v1.CheckUpgradeRequest;
+import io.nokv.proto.fsmeta.v1.CheckUpgradeResponse;
 import io.nokv.proto.fsmeta.v1.ConfigureSnapshotsRequest;
 import io.nokv.proto.fsmeta.v1.CreateFixedSnapshotRequest;
 import io.nokv.proto.fsmeta.v1.EstimateSnapshotSpaceResponse;
@@ -90,7 +93,8 @@ final class AdminCalls {
         binder.bind(Rpc.GET_CAPABILITIES, _ -> GetCapabilitiesResponse.newBuilder()
                 .addAllNames(namespace.capabilities().stream().map(Capability::name).toList()).build());
         binder.bind(Rpc.GET_STORAGE_FORMAT, _ -> format(namespace.storageFormat()));
-        binder.bind(Rpc.FINALIZE_UPGRADE, _ -> format(namespace.finalizeUpgrade()));
+        binder.bind(Rpc.FINALIZE_UPGRADE, q -> format(namespace.finalizeUpgrade(q.getKeepShared())));
+        binder.bind(Rpc.CHECK_UPGRADE, this::checkUpgrade);
         binder.bind(Rpc.REGISTER_MOUNT, this::registerMount);
         binder.bind(Rpc.RETIRE_MOUNT, this::retireMount);
         binder.bind(Rpc.PURGE_MOUNT, this::purgeMount);
@@ -126,6 +130,13 @@ final class AdminCalls {
         binder.bind(Rpc.ESTIMATE_SNAPSHOT_SPACE, this::estimateSnapshotSpace);
         binder.bind(Rpc.SET_SNAPSHOT_SCHEDULE, this::scheduleSnapshots);
         binder.bind(Rpc.LIST_SNAPSHOT_SCHEDULES, this::snapshotSchedules);
+    }
+
+    CheckUpgradeResponse checkUpgrade(CheckUpgradeRequest q) {
+        UpgradeCheck page = namespace.checkUpgrade(WireRequests.mount(q.getMount()), q.getFromInode());
+        CheckUpgradeResponse.Builder out = CheckUpgradeResponse.newBuilder().setNextInode(page.next());
+        page.entries().forEach(entry -> out.addEntriesBuilder().setPath(entry.path()).setCreator(entry.creator()));
+        return out.build();
     }
 
     MountInfo registerMount(RegisterMountRequest q) {

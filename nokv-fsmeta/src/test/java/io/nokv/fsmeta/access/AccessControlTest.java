@@ -188,7 +188,7 @@ class AccessControlTest {
         refusals.keySet().removeAll(Set.of("copyDatabase", "copyCluster", "checkDatabase", "retention.keepsHistory",
                 "retention.setKeepsHistory", "isPostgresMode", "usesRe2", "setUsesRe2", "enablePostgresMode",
                 "capabilities", "storageFormat",
-                "finalizeUpgrade"));
+                "finalizeUpgrade", "checkUpgrade"));
         refusals.values().removeIf(Reason.MOUNT_NOT_FOUND.name()::equals);
         assertEquals(Map.of(), refusals);
         assertEquals(List.of(), access.as("outsider").mounts());
@@ -209,7 +209,7 @@ class AccessControlTest {
                         "dropIndex",
                         "snapshotSubtree", "ensureSnapshot", "scheduleSnapshots", "retireSnapshot",
                         "createFixedSnapshot", "createSession", "detachedObjects", "dropDetached", "enablePostgresMode",
-                        "setLock", "renewSession", "setUsesRe2", "finalizeUpgrade",
+                        "setLock", "renewSession", "setUsesRe2", "finalizeUpgrade", "checkUpgrade",
                         "destroySession",
                         "journals.set", "journals.drop", "journals.createConsumer",
                         "txn.apply", "txn.applyAll", "txn.createParent", "txn.lockRows", "txn.rewrite",

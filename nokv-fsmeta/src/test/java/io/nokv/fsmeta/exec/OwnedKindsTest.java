@@ -142,7 +142,7 @@ class OwnedKindsTest {
     @Test
     void theRowOfAMountHasNoUnlistedField() {
         assertEquals("state schemaVersion registeredAtMillis retiredAtMillis scopes sessions owners indexes authorities"
-                + " purged storage retiredIndexes options privateEntries",
+                + " purged storage retiredIndexes options privateEntries sharesHistory",
                 Stream.of(MountRecord.class.getRecordComponents()).map(field -> field.getName())
                         .collect(Collectors.joining(" ")),
                 "add a new setting to OwnedKind and OwnedRows");

@@ -45,6 +45,7 @@ import io.nokv.fsmeta.api.TableRestore;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.TreeRef;
+import io.nokv.fsmeta.api.UpgradeCheck;
 import io.nokv.fsmeta.api.UsageReport;
 import io.nokv.fsmeta.api.WriteLimits;
 import io.nokv.fsmeta.api.Xattr;
@@ -133,8 +134,13 @@ public final class RecordingNamespace implements Namespace {
     }
 
     @Override
-    public FormatStatus finalizeUpgrade() {
-        return call("finalizeUpgrade");
+    public FormatStatus finalizeUpgrade(boolean keepsShared) {
+        return call("finalizeUpgrade", keepsShared);
+    }
+
+    @Override
+    public UpgradeCheck checkUpgrade(String mount, long from) {
+        return call("checkUpgrade", mount, from);
     }
 
     @Override

@@ -91,6 +91,7 @@ import io.nokv.fsmeta.api.TableRestore;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.TreeRef;
+import io.nokv.fsmeta.api.UpgradeCheck;
 import io.nokv.fsmeta.api.Uploads;
 import io.nokv.fsmeta.api.UsageReport;
 import io.nokv.fsmeta.api.WatchEvent;
@@ -393,8 +394,10 @@ final class RpcScenarios {
         all.add(scenario(Rpc.GET_CAPABILITIES, call("capabilities"), Set.of(Capability.PUSHES), c -> c.capabilities()));
         all.add(scenario(Rpc.GET_STORAGE_FORMAT, call("storageFormat"), new FormatStatus(7, 8),
                 c -> c.storageFormat()));
-        all.add(scenario(Rpc.FINALIZE_UPGRADE, call("finalizeUpgrade"), new FormatStatus(8, 8),
-                c -> c.finalizeUpgrade()));
+        all.add(scenario(Rpc.FINALIZE_UPGRADE, call("finalizeUpgrade", true), new FormatStatus(8, 8),
+                c -> c.finalizeUpgrade(true)));
+        all.add(scenario(Rpc.CHECK_UPGRADE, call("checkUpgrade", "m", 7L),
+                new UpgradeCheck(List.of(new UpgradeCheck.LostEntry("/a", "ada")), 9), c -> c.checkUpgrade("m", 7)));
         all.add(scenario(Rpc.PURGE_MOUNT, call("purgeMount", MOUNT), retired, c -> c.purgeMount(MOUNT)));
         SubtreeAuthority authority = new SubtreeAuthority(ROOT, "a", 7, "b");
         all.add(scenario(Rpc.CHANGE_AUTHORITY,

@@ -44,7 +44,7 @@ final class PrivateMount implements AutoCloseable {
     PrivateMount(boolean isNew) {
         sql.fs.namespace().setMountDefaults(new MountDefaultsRecord(
                 MountStorage.NONE.withInlineBytes(Content.MAX_INLINE_BYTES),
-                isNew ? Set.of(MountOption.POSIX_DEFAULTS) : Set.of(), 0, 0));
+                isNew ? Set.of(MountOption.POSIX_DEFAULTS, MountOption.PRIVATE_FILES) : Set.of(), 0, 0));
         all.registerMount(NAME);
         all.journals().set(NAME, 0, 0);
         top = all.apply(Change.create(NAME, EntryPath.of("/top"), NewInode.directory(0755)), null).entry().inode();

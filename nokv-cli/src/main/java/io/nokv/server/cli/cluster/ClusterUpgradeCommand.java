@@ -58,6 +58,6 @@ final class ClusterUpgradeCommand extends MemberCommands.OnMembers {
     private String declareLost() {
         ask(node -> node.declareLost(DeclareLostRequest.newBuilder().addAllIds(lost).build()));
         return "the cluster starts in format " + StorageFormat.NEWEST + " without nodes " + lost
-                + "; remove them with nokv cluster remove, or start them with this release";
+                + "; remove them with nokv cluster remove, or start them with this release; then run nokv upgrade, which turns on private files";
     }
 }

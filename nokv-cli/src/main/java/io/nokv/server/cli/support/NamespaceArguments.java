@@ -57,9 +57,14 @@ public final class NamespaceArguments extends ConnectionArguments {
     }
 
     private OpenNamespace remote() {
+        return remote(PATIENCE);
+    }
+
+    /** Connects to the servers of {@link #address}, with a deadline for each call. */
+    public OpenNamespace remote(Duration deadline) {
         NamespaceClientOptions options = servers().connect(FIRST_DEADLINE, KEEP_ALIVE_MILLIS, true);
         // It is there. Should it go, a cluster has another one soon.
-        NamespaceClient client = NamespaceClient.connect(options.withDeadline(PATIENCE));
+        NamespaceClient client = NamespaceClient.connect(options.withDeadline(deadline));
         return new OpenNamespace(client, client::close);
     }
 }

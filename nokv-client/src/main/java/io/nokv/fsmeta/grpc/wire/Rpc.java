@@ -263,6 +263,10 @@ public final class Rpc<Q, R> {
             FSMetadataGrpc.getFinalizeUpgradeMethod(), Kind.IDEMPOTENT, 1, CallCase.FINALIZE_UPGRADE,
             PipelineCall.Builder::setFinalizeUpgrade, PipelineCall::getFinalizeUpgrade, ReplyCase.STORAGE_FORMAT,
             PipelineReply.Builder::setStorageFormat, PipelineReply::getStorageFormat);
+    public static final Rpc<CheckUpgradeRequest, CheckUpgradeResponse> CHECK_UPGRADE = new Rpc<>(
+            FSMetadataGrpc.getCheckUpgradeMethod(), Kind.READ, 1, CallCase.CHECK_UPGRADE,
+            PipelineCall.Builder::setCheckUpgrade, PipelineCall::getCheckUpgrade, ReplyCase.UPGRADE_CHECK,
+            PipelineReply.Builder::setUpgradeCheck, PipelineReply::getUpgradeCheck);
     public static final Rpc<PurgeMountRequest, MountInfo> PURGE_MOUNT = new Rpc<>(FSMetadataGrpc.getPurgeMountMethod(),
             Kind.IDEMPOTENT, 1, CallCase.PURGE_MOUNT, PipelineCall.Builder::setPurgeMount, PipelineCall::getPurgeMount,
             ReplyCase.MOUNT, PipelineReply.Builder::setMount, PipelineReply::getMount);
@@ -563,7 +567,7 @@ public final class Rpc<Q, R> {
             RESTORE_SUBTREE, CLONE_SUBTREE, CHECK_USAGE, WATCH_SUBTREE, WATCH, COPY_DATABASE, COPY_CLUSTER,
             SET_JOURNAL, DROP_JOURNAL, GET_JOURNAL, READ_CHANGES, CREATE_CONSUMER, DROP_CONSUMER, LIST_CONSUMERS,
             CLAIM_CHANGES, RELEASE_CHANGES,
-            GET_CAPABILITIES, GET_STORAGE_FORMAT, FINALIZE_UPGRADE,
+            GET_CAPABILITIES, GET_STORAGE_FORMAT, FINALIZE_UPGRADE, CHECK_UPGRADE,
             RESTORE_TABLES, RESTORE_MOUNT, LIST_OWNED_OBJECTS, CHECK_DATABASE, PIPELINE);
 
     private final MethodDescriptor<Q, R> method;

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -14,6 +15,7 @@ import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.PrivateEntries;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.Inodes;
 import java.util.List;
@@ -114,11 +116,24 @@ public final class PrivateChanges {
      * Gives an inode the creator of the state that a restore or a merge is about to write to it, if that state has a private mode. Otherwise the
      * inode's own creator could read the private bytes of another login.
      */
-    public static void adopt(MountChanges m, long inode, Attributes state) {
-        if (Creator.isPrivateMode(state.mode())) {
+    public static void adopt(MountChanges m, long inode, NamespaceReads source, Attributes state) {
+        if (Creator.isPrivateMode(state.mode()) && !precedesPrivateFiles(m.changes, source)) {
             admit(m, state.type(), state.mode(), state.creator());
             setCreator(m, inode, state.creator());
         }
+    }
+
+    /** Returns the creator of a copy of an inode. The copy is shared if the original was. */
+    public static Creator creatorOfCopy(ChangeSet changes, NamespaceReads source, Attributes original) {
+        Creator creator = original.creator();
+        return creator.privateTo(original.mode()) != Principals.NO_ID && precedesPrivateFiles(changes, source)
+                ? creator.shared()
+                : creator;
+    }
+
+    private static boolean precedesPrivateFiles(ChangeSet changes, NamespaceReads source) {
+        Mounts mounts = changes.shared.mounts;
+        return mounts.sharesHistory(source.mountName) && !mounts.has(source, MountOption.PRIVATE_FILES);
     }
 
     /**
@@ -148,6 +163,13 @@ public final class PrivateChanges {
     /** Keeps an inode shared when it gets a private mode. */
     public static void share(MountChanges m, Attributes of) {
         setCreator(m, of.inode(), of.creator().shared());
+    }
+
+    /** Works like {@link #share} for an inode that may have been deleted. */
+    public static void shareIfPresent(MountChanges m, long inode) {
+        if (m.reads.inode(inode) != null) {
+            share(m, m.reads.getAttr(inode));
+        }
     }
 
     private static void setCreator(MountChanges m, long inode, Creator creator) {

@@ -83,7 +83,7 @@ final class EntryWriter {
     long create(EntryKey at, TreeNode source) {
         Attributes a = source.attributes();
         Mutation.Create create = new Mutation.Create(mount, at.parent(), at.name(),
-                SubtreeClone.copyOf(a, changes.nowNs));
+                SubtreeClone.copyOf(changes, source.reader().reads(), a));
         StoredContent content = source.content();
         List<MutationResult> withContent = null;
         if (content.hasReferences() && !content.record().isPaged()) {
@@ -110,7 +110,7 @@ final class EntryWriter {
         }
         Attributes is = target.attributes();
         Attributes a = source.attributes();
-        PrivateChanges.adopt(changes.on(mount), is.inode(), a);
+        PrivateChanges.adopt(changes.on(mount), is.inode(), source.reader().reads(), a);
         apply(new Mutation.SetAttr(mount, is.inode(), ifChanged(a.mode(), is.mode()), ifChanged(a.uid(), is.uid()),
                 ifChanged(a.gid(), is.gid()), ifChanged(a.size(), is.size()), null,
                 a.isDirectory() ? null : a.mtimeNs(), null).withFacts(a.facts()));

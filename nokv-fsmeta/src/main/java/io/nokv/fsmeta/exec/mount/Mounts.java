@@ -174,14 +174,25 @@ public final class Mounts {
 
     /** Implements {@link io.nokv.fsmeta.api.LocalNamespace#privateEntries}. A missing mount has none. */
     public PrivateEntries privateEntries(String name) {
+        MountRecord record = newest(name);
+        return record == null ? PrivateEntries.NONE : record.privateEntries();
+    }
+
+    /** Implements {@link io.nokv.fsmeta.api.LocalNamespace#sharesHistory}. */
+    public boolean sharesHistory(String name) {
+        MountRecord record = newest(name);
+        return record != null && record.sharesHistory();
+    }
+
+    private MountRecord newest(String name) {
         try {
             long cached = cachedNumber(name);
-            return settings.newest(cached != 0 ? cached : number(runner.latest(), name), name).record.privateEntries();
+            return settings.newest(cached != 0 ? cached : number(runner.latest(), name), name).record;
         } catch (NamespaceException e) {
             if (e.reason() != Reason.MOUNT_NOT_FOUND) {
                 throw e;
             }
-            return PrivateEntries.NONE;
+            return null;
         }
     }
 
@@ -368,7 +379,8 @@ public final class Mounts {
             MountRecord after = before.withOptions(options);
             if (option == MountOption.PRIVATE_FILES && enabled != before.has(option)) {
                 // Changes without the option have not recorded which entries are private.
-                after = after.withPrivateEntries(enabled ? PrivateEntries.DIRECTORIES : PrivateEntries.NONE);
+                after = after.withPrivateEntries(enabled ? PrivateEntries.DIRECTORIES : PrivateEntries.NONE)
+                        .withSharedHistory(false);
             }
             txn.put(Keys.mount(number), after.encode());
             return describe(name, after);

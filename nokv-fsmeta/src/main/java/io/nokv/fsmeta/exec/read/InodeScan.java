@@ -19,8 +19,17 @@ public final class InodeScan extends BatchedRows<Attributes> {
 
     /** @param to exclusive; 0 for no end */
     public InodeScan(NamespaceReads reads, long from, long to) {
+        this(reads, from, to, reads.hidden(to == from + 1));
+    }
+
+    /** Returns a scan that includes the entries in the trash. */
+    public static InodeScan withTrash(NamespaceReads reads, long from) {
+        return new InodeScan(reads, from, 0, NamespaceReads.NONE);
+    }
+
+    private InodeScan(NamespaceReads reads, long from, long to, LongPredicate hidden) {
         this.reads = reads;
-        this.hidden = reads.hidden(to == from + 1);
+        this.hidden = hidden;
         long first = Math.max(from, Inodes.directory(Inodes.ROOT_GROUP));
         byte[] end = to == 0 ? null : Keys.inode(reads.mount, Math.max(to, 1));
         this.scan = new MountScan(reads.scanned(RowKind.INODE), reads.mount, RowKind.INODE,

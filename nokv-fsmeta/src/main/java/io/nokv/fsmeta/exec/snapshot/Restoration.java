@@ -264,7 +264,7 @@ final class Restoration {
         standIn(row.inode(), apply(new Mutation.Create(mount, parent, row.after().name(),
                 new NewInode(was.type(), was.mode(), was.uid(), was.gid(), was.target() == null ? was.size() : 0,
                         was.rdev(), new NewInode.Times(was.atimeNs(), was.mtimeNs(), changes.nowNs), was.target())
-                        .withFacts(was.facts()).withCreator(was.creator())))
+                        .withFacts(was.facts()).withCreator(PrivateChanges.creatorOfCopy(changes, then.reads, was))))
                 .inode());
     }
 
@@ -362,7 +362,7 @@ final class Restoration {
             return;
         }
         Attributes was = then.reads.getAttr(row.inode());
-        PrivateChanges.adopt(changes.on(mount), inode, was);
+        PrivateChanges.adopt(changes.on(mount), inode, then.reads, was);
         Attributes is = reads.getAttr(inode);
         Mutation.SetAttr set = new Mutation.SetAttr(mount, inode, different(was.mode(), is.mode()),
                 different(was.uid(), is.uid()), different(was.gid(), is.gid()), different(was.size(), is.size()), null,

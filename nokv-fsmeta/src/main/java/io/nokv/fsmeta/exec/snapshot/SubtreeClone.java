@@ -22,6 +22,7 @@ import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.CreatePrimitive;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.NewFile;
+import io.nokv.fsmeta.exec.change.PrivateChanges;
 import io.nokv.fsmeta.exec.change.QuotaCheck;
 import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
 import io.nokv.fsmeta.exec.change.SiblingBatch;
@@ -351,7 +352,7 @@ public final class SubtreeClone {
     private boolean tryCopyPlainFiles(ChangeSet changes, List<Item> files) {
         return SiblingBatch.tryCreate(changes, files.stream()
                 .map(file -> new NewFile(new Mutation.Create(mount, file.in.copy, file.entry.name(),
-                        copyOf(file.entry.attributes(), changes.nowNs)), contentOf(file), storedXattrs(file)))
+                        copyOf(changes, walk, file.entry.attributes())), contentOf(file), storedXattrs(file)))
                 .toList()) != null;
     }
 
@@ -415,16 +416,16 @@ public final class SubtreeClone {
         }
     }
 
-    /** Returns a new inode with the attributes of {@code a}. */
-    public static NewInode copyOf(Attributes a, long nowNs) {
+    /** Returns a new inode with the attributes of {@code a}, which was read from {@code source}. */
+    public static NewInode copyOf(ChangeSet changes, NamespaceReads source, Attributes a) {
         return new NewInode(a.type(), a.mode(), a.uid(), a.gid(), a.target() == null ? a.size() : 0, a.rdev(),
-                new NewInode.Times(a.atimeNs(), a.mtimeNs(), nowNs), a.target()).withFacts(a.facts().unmapped())
-                .withCreator(a.creator());
+                new NewInode.Times(a.atimeNs(), a.mtimeNs(), changes.nowNs), a.target()).withFacts(a.facts().unmapped())
+                .withCreator(PrivateChanges.creatorOfCopy(changes, source, a));
     }
 
     private long create(ChangeSet changes, long in, FileName as, Attributes a, boolean mayHaveXattrs) {
         long made = changes.apply(new Mutation.Create(mount, in, as,
-                copyOf(a, changes.nowNs)))
+                copyOf(changes, walk, a)))
                 .entry().inode();
         if (mayHaveXattrs) {
             copyXattrs(changes, a.inode(), made);

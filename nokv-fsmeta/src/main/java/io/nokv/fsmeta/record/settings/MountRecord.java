@@ -17,6 +17,7 @@ import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.ValueHeader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -33,11 +34,12 @@ import java.util.stream.Stream;
  * @param purged whether the entries of this retired mount are to go
  * @param retiredIndexes no new index takes a number up to this one, because a delayed request may still erase its range
  * @param privateEntries is NONE without the option for private files. With the option, it only grows
+ * @param sharesHistory whether an upgrade has turned on that option, so that the versions without it keep their readers
  */
 public record MountRecord(Mount.State state, int schemaVersion, long registeredAtMillis, long retiredAtMillis,
         int scopes, boolean sessions, boolean owners, List<Index> indexes, List<SubtreeAuthority> authorities,
         boolean purged, MountStorage storage, long retiredIndexes, Set<MountOption> options,
-        PrivateEntries privateEntries) {
+        PrivateEntries privateEntries, boolean sharesHistory) {
     public static final int SCHEMA_VERSION = 1;
 
     /** The version of the value that also has {@code sessions}. */
@@ -63,6 +65,8 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
     private static final int OPTIONS_SHIFT = 16;
     /** Since format 9, the two highest bits of the schema version have {@code privateEntries}. */
     private static final int PRIVATE_ENTRIES_SHIFT = 29;
+    /** Since format 10, the bit below them has {@code sharesHistory}. */
+    private static final int SHARES_HISTORY = 1 << 28;
 
     /** What becomes of an index; the order is that of the stored numbers. */
     public enum IndexState {
@@ -113,57 +117,68 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
             boolean sessions, boolean owners, List<Index> indexes, List<SubtreeAuthority> authorities, boolean purged,
             MountStorage storage, long retiredIndexes, Set<MountOption> options) {
         this(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners, indexes, authorities,
-                purged, storage, retiredIndexes, options, PrivateEntries.NONE);
+                purged, storage, retiredIndexes, options, PrivateEntries.NONE, false);
     }
 
     public MountRecord withPrivateEntries(PrivateEntries kinds) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
-                indexes, authorities, purged, storage, retiredIndexes, options, kinds);
+                indexes, authorities, purged, storage, retiredIndexes, options, kinds, sharesHistory);
+    }
+
+    public MountRecord withSharedHistory(boolean shares) {
+        return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
+                indexes, authorities, purged, storage, retiredIndexes, options, privateEntries, shares);
+    }
+
+    /** Turns on private files for the versions from this row on, unless the mount has the option. */
+    public MountRecord withPrivateFilesFromNow() {
+        Set<MountOption> all = new HashSet<>(options);
+        return all.add(MountOption.PRIVATE_FILES) ? withOptions(all).withSharedHistory(true) : this;
     }
 
     public MountRecord withScopes(int newScopes) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, newScopes, sessions, owners,
-                indexes, authorities, purged, storage, retiredIndexes, options, privateEntries);
+                indexes, authorities, purged, storage, retiredIndexes, options, privateEntries, sharesHistory);
     }
 
     public MountRecord withSessions() {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, true, owners,
-                indexes, authorities, purged, storage, retiredIndexes, options, privateEntries);
+                indexes, authorities, purged, storage, retiredIndexes, options, privateEntries, sharesHistory);
     }
 
     public MountRecord withOwners(boolean has) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, has,
-                indexes, authorities, purged, storage, retiredIndexes, options, privateEntries);
+                indexes, authorities, purged, storage, retiredIndexes, options, privateEntries, sharesHistory);
     }
 
     public MountRecord withIndexes(List<Index> newIndexes) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
-                newIndexes, authorities, purged, storage, retiredIndexes, options, privateEntries);
+                newIndexes, authorities, purged, storage, retiredIndexes, options, privateEntries, sharesHistory);
     }
 
     public MountRecord retired(long atMillis) {
         return new MountRecord(Mount.State.RETIRED, schemaVersion, registeredAtMillis, atMillis, scopes, sessions,
-                owners, indexes, authorities, purged, storage, retiredIndexes, options, privateEntries);
+                owners, indexes, authorities, purged, storage, retiredIndexes, options, privateEntries, sharesHistory);
     }
 
     public MountRecord withAuthorities(List<SubtreeAuthority> all) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
-                indexes, all, purged, storage, retiredIndexes, options, privateEntries);
+                indexes, all, purged, storage, retiredIndexes, options, privateEntries, sharesHistory);
     }
 
     public MountRecord withStorage(MountStorage newStorage) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
-                indexes, authorities, purged, newStorage, retiredIndexes, options, privateEntries);
+                indexes, authorities, purged, newStorage, retiredIndexes, options, privateEntries, sharesHistory);
     }
 
     public MountRecord withRetiredIndexes(long highest) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
-                indexes, authorities, purged, storage, highest, options, privateEntries);
+                indexes, authorities, purged, storage, highest, options, privateEntries, sharesHistory);
     }
 
     public MountRecord withOptions(Set<MountOption> newOptions) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
-                indexes, authorities, purged, storage, retiredIndexes, newOptions, privateEntries);
+                indexes, authorities, purged, storage, retiredIndexes, newOptions, privateEntries, sharesHistory);
     }
 
     public boolean has(MountOption option) {
@@ -174,7 +189,7 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
     public MountRecord asPurged() {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
                 indexes.stream().map(index -> index.isOnColumns() ? index.in(IndexState.DROPPED) : index).toList(),
-                List.of(), true, storage, retiredIndexes, options, privateEntries);
+                List.of(), true, storage, retiredIndexes, options, privateEntries, sharesHistory);
     }
 
     /** The oldest one that can say all of this. */
@@ -203,7 +218,8 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
         int version = version();
         ByteWriter out = ValueHeader.write(RowKind.MOUNT, version).u8(state == Mount.State.ACTIVE ? 0 : 1)
                 .varint(schemaVersion | (MountOptionBits.encode(options) << OPTIONS_SHIFT)
-                        | ((long) privateEntries.ordinal() << PRIVATE_ENTRIES_SHIFT))
+                        | ((long) privateEntries.ordinal() << PRIVATE_ENTRIES_SHIFT)
+                        | (sharesHistory ? SHARES_HISTORY : 0))
                 .varint(registeredAtMillis).varint(retiredAtMillis).varint(scopes);
         if (version >= WITH_SESSIONS) {
             out.u8(sessions ? 1 : 0);
@@ -255,6 +271,7 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
                 .withOptions(MountOptionBits.decode(schema >>> OPTIONS_SHIFT))
                 .withPrivateEntries(PrivateEntries.values()[Math.min(schema >>> PRIVATE_ENTRIES_SHIFT,
                         PrivateEntries.DIRECTORIES.ordinal())])
+                .withSharedHistory((schema & SHARES_HISTORY) != 0)
                 .withIndexes(version >= WITH_INDEXES ? indexes(in, version) : List.of())
                 .withOwners(version >= WITH_OWNERS && in.u8() == 1);
         if (version >= WITH_AUTHORITIES) {
