@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.cluster.member.FormatMark;
-import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,10 +15,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** A data directory of format 9 records which configuration sets its periods. One of format 8 searches the text. */
+/** A data directory records which configuration sets its periods. The migration of format 8 searches the text. */
 @Tag(Tier.INTEGRATION)
 class ConfigurationRecordTest {
     private static final String READABLE = "{\"data\": \"db/main\", \"trashMillis\": \"30 d\"}";
@@ -106,24 +102,13 @@ class ConfigurationRecordTest {
         assertRejected(link, TRUNCATED);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theFinalizationWritesTheRecord(boolean isKilledAfterTheMark) throws IOException {
+    @Test
+    void theMigrationWritesTheRecord() throws IOException {
         DataDirectoryRecipe.unpack("nokv-8", data);
         assertRejected(data, BROKEN);
         configure(READABLE);
-        try (Database database = open(data)) {
-            assertFalse(Files.exists(record));
-            if (!isKilledAfterTheMark) {
-                database.namespace().finalizeUpgrade();
-            }
-        }
-        if (isKilledAfterTheMark) {
-            new FormatMark(9, false).write(new RealVfs(data));
-            assertRejected(data, BROKEN);
-            configure(READABLE);
-            open(data).close();
-        }
+        assertFalse(Files.exists(record));
+        open(data).close();
         assertRejected(data, TRUNCATED);
     }
 

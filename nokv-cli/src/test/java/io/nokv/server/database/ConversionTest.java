@@ -34,6 +34,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -173,9 +174,9 @@ class ConversionTest {
             change(disk, "before");
             PowerCut power = new PowerCut(disk, at);
             try (Database database = LocalDatabases.open("test", power, DatabaseOptions.defaults())) {
-                assertEquals("a feature requires storage format 9, but the upgrade of this database is not finalized;"
+                assertEquals("a feature requires storage format 10, but the upgrade of this database is not finalized;"
                         + " an administrator can finalize the upgrade with nokv upgrade",
-                        assertThrows(NokvException.class, () -> database.store().requireFormat(9, "a feature"))
+                        assertThrows(NokvException.class, () -> database.store().requireFormat(10, "a feature"))
                                 .getMessage());
                 isAcknowledged = !database.namespace().finalizeUpgrade().isPending();
             } catch (NokvException | NamespaceException e) {
@@ -183,18 +184,18 @@ class ConversionTest {
             }
             disk.crash(new Random(at)::nextLong);
             found.merge(format(disk), 1, Integer::sum);
-            assertTrue(!isAcknowledged || format(disk).equals("nokv 9"));
+            assertTrue(!isAcknowledged || format(disk).equals("nokv 10"));
             try (Database database = LocalDatabases.open("test", disk, DatabaseOptions.defaults())) {
                 assertEquals(format(disk), "nokv " + database.namespace().storageFormat().active());
-                assertEquals(9, database.namespace().finalizeUpgrade().active());
+                assertEquals(10, database.namespace().finalizeUpgrade().active());
                 assertEquals(900, database.namespace().quota("second", Namespace.ROOT_INODE).usedBytes());
             }
         }
-        assertEquals(List.of("nokv 8", "nokv 9"), List.copyOf(found.keySet()));
+        assertEquals(Set.of("nokv 9", "nokv 10"), found.keySet());
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
     void aPowerCutAtAnyStepLeavesOneFormatOrTheOther(int earlier) throws Exception {
         Map<String, byte[]> files = sample(earlier);
         Map<String, Integer> found = new TreeMap<>();
@@ -214,7 +215,7 @@ class ConversionTest {
                 isOfTheFirstFormat(disk);
             }
             change(disk, "after");
-            assertEquals("nokv 8", format(disk));
+            assertEquals("nokv 9", format(disk));
             try (Database database = LocalDatabases.open("test", disk, DatabaseOptions.defaults())) {
                 assertEquals(0, database.check(finding -> {
                     throw new AssertionError(finding);
@@ -226,6 +227,6 @@ class ConversionTest {
                         quota.usedInodes());
             }
         }
-        assertTrue(found.get("nokv " + earlier) >= 4 && found.get("nokv 8") >= 4, found::toString);
+        assertTrue(found.get("nokv " + earlier) >= 4 && found.get("nokv 9") >= 4, found::toString);
     }
 }

@@ -18,7 +18,8 @@ class DataDirectoryFormatsTest {
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"nokv-1", "nokv-2", "nokv-3", "nokv-4", "nokv-5", "nokv-6", "nokv-7", "nokv-8", "nokv-9"})
+    @ValueSource(strings = {"nokv-1", "nokv-2", "nokv-3", "nokv-4", "nokv-5", "nokv-6", "nokv-7", "nokv-8", "nokv-9",
+            "nokv-10"})
     void whatAnEarlierVersionWroteIsThere(String format) throws Exception {
         Path data = Files.createDirectory(directory.resolve("data"));
         DataDirectoryRecipe.unpack(format, data);
@@ -40,7 +41,8 @@ class DataDirectoryFormatsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"nokv-1, finalized", "nokv-6, finalized", "nokv-8, finalized", "nokv-9, nothing to finalize"})
+    @CsvSource({"nokv-1, finalized", "nokv-6, finalized", "nokv-8, finalized", "nokv-9, finalized",
+            "nokv-10, nothing to finalize"})
     void aStoppedDatabaseIsFinalized(String format, String result) throws Exception {
         Path data = Files.createDirectory(directory.resolve("data"));
         DataDirectoryRecipe.unpack(format, data);
@@ -48,7 +50,7 @@ class DataDirectoryFormatsTest {
         assertEquals(result.equals("finalized"), status.contains("pending; nokv upgrade"), status);
         String output = CapturedRun.of("upgrade", "--data", data.toString()).expect(0).out();
         assertTrue(output.startsWith(result), output);
-        assertEquals(9, DataDirectory.formatOf(data));
+        assertEquals(10, DataDirectory.formatOf(data));
         DataDirectoryRecipe.check(data);
     }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Release 0.8.0 cannot read a partial index, so none enters a database of format 8. */
+/** Format 8 has no partial indexes. Its migration adds them, without a step of the operator. */
 @Tag(Tier.INTEGRATION)
 final class PartialIndexFormatTest {
     private static final String TABLE = "CREATE TABLE queue (id int PRIMARY KEY, state text);"
@@ -31,18 +31,12 @@ final class PartialIndexFormatTest {
         return CapturedRun.of("sql", "--data", data, "--mount", "jobs", "-e", statements);
     }
 
-    private static void assertNeedsUpgrade(CapturedRun run) {
-        assertTrue(run.err().contains("partial index") && run.err().contains("nokv upgrade"), run.err());
-    }
-
     @Test
-    void aPartialIndexIsCreatedAndRestoredOnlyAfterTheUpgrade() throws Exception {
+    void aPartialIndexIsCreatedAndRestoredAfterTheMigration() throws Exception {
         String data = format8("data");
         CapturedRun.of("sql", "--data", data, "-e", "INSERT INTO nokv.mounts (mount) VALUES ('jobs')").expect(0);
         sql(data, TABLE).expect(0);
-        assertNeedsUpgrade(sql(data, INDEX));
-        assertEquals(8, DataDirectory.formatOf(Path.of(data)));
-        CapturedRun.of("upgrade", "--data", data).expect(0);
+        assertEquals(9, DataDirectory.formatOf(Path.of(data)));
         sql(data, INDEX
                 + "; UPDATE queue SET state = 'done' WHERE id = 1; UPDATE queue SET state = 'queued' WHERE id = 3")
                 .expect(0);
@@ -52,8 +46,6 @@ final class PartialIndexFormatTest {
         CapturedRun.of("backup", backup, "--data", data).expect(0);
         String target = format8("target");
         String[] restore = {"restore", backup, "--mount", "jobs", "--data", target};
-        assertNeedsUpgrade(CapturedRun.of(restore));
-        CapturedRun.of("upgrade", "--data", target).expect(0);
         CapturedRun.of(restore).expect(0);
         assertTrue(sql(target, "INSERT INTO queue VALUES (4, 'queued')").err().contains("\"queued\""));
         CapturedRun.of("fsck", "--data", target).expect(0);

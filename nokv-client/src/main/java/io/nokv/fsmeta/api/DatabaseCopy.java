@@ -15,15 +15,10 @@ public interface DatabaseCopy extends AutoCloseable {
     record File(String name, long bytes, int checksum) {}
 
     /**
-     * The prefix that precedes the storage format in the name of a stamped copy's real file CURRENT. The files after that one are only for earlier
-     * releases.
+     * The prefix that precedes the storage format in the name of the real file CURRENT, in a copy from a server of 0.8.0 or
+     * 0.9.0. The files after that one are a stamp for the backup commands before 0.7.0.
      */
     String REAL_CURRENT = "CURRENT_OF_FORMAT_";
-
-    /** Returns the form that a server sends, which the backup commands of earlier releases accept. Closing this copy also releases that one. */
-    default DatabaseCopy stamped() {
-        return this;
-    }
 
     /** Of the data directory that the files are from. */
     String layout();

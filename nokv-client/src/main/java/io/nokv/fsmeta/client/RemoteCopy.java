@@ -53,7 +53,7 @@ final class RemoteCopy implements DatabaseCopy {
         removeStamp();
     }
 
-    /** Reverses {@link DatabaseCopy#stamped}. The remaining files keep their indexes. */
+    /** Drops the {@linkplain DatabaseCopy#REAL_CURRENT stamp} that a server of 0.9.0 sends. The remaining files keep their indexes. */
     private void removeStamp() {
         for (int i = 0; i < files.size(); i++) {
             File file = files.get(i);

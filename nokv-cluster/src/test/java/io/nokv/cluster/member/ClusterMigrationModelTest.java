@@ -53,8 +53,17 @@ final class ClusterMigrationModelTest {
                     new Cluster(random, scheduler, outcomes).run();
                 }
             }
-            assertEquals(Set.of("declared", "format 8", "format 9", "power failure", "refused"), outcomes);
+            assertEquals(Set.of("declared", "format 9", "format 10", "power failure", "refused"), outcomes);
         });
+    }
+
+    @Test
+    void onlyAMigrationByThisReleaseIsInsideTheWindow() {
+        KnownMembers known = new KnownMembers(Set.of(), Set.of(), Set.of());
+        for (int protocol : List.of(StorageFormat.OLDEST, StorageFormat.NEWEST)) {
+            assertEquals(protocol == StorageFormat.OLDEST, Releases
+                    .isOutdated(new NodeStatus(1, protocol, 7, "cluster", "directory", 0, "waits", Map.of(), known)));
+        }
     }
 
     @Test
@@ -83,8 +92,8 @@ final class ClusterMigrationModelTest {
             this.scheduler = scheduler;
             this.outcomes = outcomes;
             this.earlierFormat = random.nextInt(2, StorageFormat.OLDEST);
-            // Release 0.8.0 also runs in format 7.
-            this.earlierProtocol = earlierFormat == 7 && random.nextBoolean() ? 8 : earlierFormat;
+            // Since 0.8.0, a release also runs in the format of its predecessor.
+            this.earlierProtocol = earlierFormat + (earlierFormat >= 7 ? random.nextInt(2) : 0);
             int size = random.nextInt(2, 6);
             for (long id = 1; id <= size; id++) {
                 machines.add(new Machine(id));
@@ -256,7 +265,7 @@ final class ClusterMigrationModelTest {
                     case OFF -> null;
                     case MIGRATING -> other.migration.status();
                     case SERVING -> other.statusWith(Releases.PROTOCOL, other.format());
-                    case EARLIER_RELEASE -> other.statusWith(earlierProtocol, earlierProtocol == 8 ? 7 : 0);
+                    case EARLIER_RELEASE -> other.statusWith(earlierProtocol, earlierProtocol >= 8 ? earlierFormat : 0);
                 };
             }
 

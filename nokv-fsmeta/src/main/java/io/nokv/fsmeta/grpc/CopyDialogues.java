@@ -20,8 +20,7 @@ record CopyDialogues(Namespace namespace) {
 
     /** Serves CopyDatabase. */
     void files(Client<CopyDatabaseRequest, CopyDatabaseResponse> client) throws InterruptedException {
-        try (DatabaseCopy plain = namespace.copyDatabase()) {
-            DatabaseCopy copy = plain.stamped();
+        try (DatabaseCopy copy = namespace.copyDatabase()) {
             List<DatabaseCopy.File> files = copy.files();
             list(copy, client);
             client.serve(request -> {

@@ -217,8 +217,7 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
             @Override
             public byte[] header() {
                 // The export's version is already chosen, so none of its rows has a later format.
-                int active = activeFormat();
-                return ExportHeader.stamped(active, RestoreGuard.ranges(latest()), export.encodedHeader());
+                return ExportHeader.withStorageFormat(activeFormat(), export.encodedHeader());
             }
 
             @Override

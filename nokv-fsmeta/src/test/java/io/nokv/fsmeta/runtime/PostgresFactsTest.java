@@ -15,25 +15,14 @@ import io.nokv.testing.Tier;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** The facts of a PostgreSQL store are claims in format 8, and rows of {@code nokv.facts} in format 9. */
+/** The facts of a PostgreSQL store are rows of {@code nokv.facts}. In format 8, they are claims. */
 @Tag(Tier.SYSTEM)
 class PostgresFactsTest {
     private static final String CLAIMS = "SELECT count(*) FROM nokv.claims WHERE key IN ('lost', 'old')"
             + " AND used = '9999-01-01'";
     private static final String FACTS = "SELECT count(*) FROM nokv.facts";
     private static final String TABLES = "SELECT count(*) FROM pg_tables WHERE tablename = 'facts'";
-
-    private static RelayedStore open(int format) throws SQLException {
-        RelayedStore store = new RelayedStore(InstalledPostgres.shared());
-        if (format == 8) {
-            store.execute("DROP TABLE nokv.facts; UPDATE nokv.store SET format = 8");
-            store.reopen();
-        }
-        return store;
-    }
 
     private static void loseACommit(RelayedStore store) throws SQLException {
         store.insert("lost");
@@ -42,62 +31,50 @@ class PostgresFactsTest {
         store.reopen();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {8, 9})
-    void anExclusiveServerRecordsALossInTheActiveFormat(int format) throws SQLException {
-        try (RelayedStore store = open(format)) {
+    @Test
+    void anExclusiveServerRecordsALoss() throws SQLException {
+        try (RelayedStore store = new RelayedStore(InstalledPostgres.shared())) {
             assertFalse(store.kv.hasRecordedLoss());
             loseACommit(store);
             assertTrue(store.kv.hasRecordedLoss());
             assertFalse(store.kv.isMigrated());
-            assertEquals(format == 8 ? 1 : 0, store.count(CLAIMS));
-            assertEquals(format == 8 ? 0 : 1, store.count(format == 8 ? TABLES : FACTS));
+            assertEquals(1, store.count(FACTS));
             store.kv.clearLoss();
             assertFalse(store.kv.hasRecordedLoss());
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {8, 9})
-    void anActiveServerRecordsALossInTheActiveFormat(int format) {
+    @Test
+    void anActiveServerRecordsALoss() {
         try (SharedStores stores = new SharedStores(1, new ManualClock())) {
             SharedPostgresTxnRunner runner = stores.get(0).runner();
             try (Txn txn = runner.begin()) {
                 txn.put(key("lost"), new byte[1]);
                 txn.commit();
             }
-            try {
-                stores.execute("UPDATE nokv.store SET format = " + format
-                        + "; UPDATE nokv.writers SET batch = 0, version = 0, logged = 0");
-                assertFails(FailureCode.OVERLOADED, runner::readVersion);
-                runner.close();
-                assertEquals(format == 8 ? 1 : 0, stores.count(CLAIMS));
-                assertEquals(format == 8 ? 0 : 1, stores.count(FACTS));
-            } finally {
-                // Other tests reuse the database.
-                stores.execute("UPDATE nokv.store SET format = 9");
-            }
+            stores.execute("UPDATE nokv.writers SET batch = 0, version = 0, logged = 0");
+            assertFails(FailureCode.OVERLOADED, runner::readVersion);
+            runner.close();
+            assertEquals(1, stores.count(FACTS));
         }
     }
 
     @Test
-    void theFinalizationConvertsAllFactsOrNone() throws SQLException {
-        try (RelayedStore store = open(8)) {
-            loseACommit(store);
-            store.execute("INSERT INTO nokv.claims VALUES ('old', 0, '9999-01-01');"
+    void theMigrationConvertsAllFactsOrNone() throws SQLException {
+        try (RelayedStore store = new RelayedStore(InstalledPostgres.shared())) {
+            store.execute("DROP TABLE nokv.facts; UPDATE nokv.store SET format = 8;"
+                    + " INSERT INTO nokv.claims VALUES ('old', 0, '9999-01-01'), ('lost', 0, '9999-01-01');"
                     + " ALTER TABLE nokv.store ADD CONSTRAINT interruption CHECK (format = 8)");
-            assertThrows(NokvException.class, store.kv::finalizeUpgrade);
+            assertThrows(NokvException.class, store::reopen);
             assertEquals(2, store.count(CLAIMS));
             assertEquals(0, store.count(TABLES));
 
             store.execute("ALTER TABLE nokv.store DROP CONSTRAINT interruption");
             store.reopen();
-            for (int repetition = 0; repetition < 2; repetition++) {
-                assertTrue(store.kv.hasRecordedLoss() && store.kv.isMigrated());
-                store.kv.finalizeUpgrade();
-                assertEquals(0, store.count(CLAIMS));
-                assertEquals(2, store.count(FACTS));
-            }
+            assertEquals(9, store.kv.activeFormat());
+            assertTrue(store.kv.hasRecordedLoss() && store.kv.isMigrated());
+            assertEquals(0, store.count(CLAIMS));
+            assertEquals(2, store.count(FACTS));
             store.kv.clearLoss();
             assertFalse(store.kv.hasRecordedLoss());
             assertTrue(store.kv.isMigrated());

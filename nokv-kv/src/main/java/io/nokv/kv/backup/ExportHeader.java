@@ -2,13 +2,11 @@ package io.nokv.kv.backup;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
-import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.control.rpc.Codec;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.gc.SafePoints;
-import io.nokv.raft.region.KeyRange;
 import java.util.List;
 
 /**
@@ -44,14 +42,12 @@ public record ExportHeader(Timestamp version, SafePoints safePoints, long aheadM
         return new ExportHeader(version, others, aheadMillis, boundaries);
     }
 
-    /** Adds a {@link FormatStamp} to an encoded header. The clients of all releases accept the result. */
-    public static byte[] stamped(int format, List<KeyRange> ranges, byte[] encoded) {
-        ByteReader in = new ByteReader(encoded);
-        ExportHeader header = read(in);
-        return Bytes.concat(header.with(FormatStamp.add(header.safePoints, ranges, format)).encode(), in.rest());
+    /** Puts the storage format in front of an encoded header. A header without a format or a stamp counts as format 6. */
+    public static byte[] withStorageFormat(int format, byte[] encoded) {
+        return new ByteWriter().u8(format).raw(encoded).toBytes();
     }
 
-    /** Returns the header for a client, with a last byte that offers {@link SliceTasks}. Clients of release 0.3.0 ignore that byte. */
+    /** Returns the header for a client, with a last byte that offers {@link SliceTasks}. */
     public byte[] encodeAcceptingTasks() {
         return new ByteWriter().raw(encode()).u8(1).toBytes();
     }
@@ -64,8 +60,8 @@ public record ExportHeader(Timestamp version, SafePoints safePoints, long aheadM
     }
 
     /**
-     * Returns the storage format of the rows of the export with this encoded header. A server of format 7 can state it
-     * in a first byte, in place of a stamp.
+     * Returns the storage format of the rows of the export with this encoded header. The first byte states it, except
+     * that releases 0.8.0 and 0.9.0 send a {@link FormatStamp}.
      */
     public static int storageFormat(byte[] header) {
         int first = new ByteReader(header).u8();

@@ -111,7 +111,7 @@ public record Backup(String name, long version, String layout, List<Part> parts,
         return hasRows() ? layout.substring(0, layout.length() - RowBackups.LAYOUT_SUFFIX.length()) : layout;
     }
 
-    /** Returns the files of the store by name, without those of a {@linkplain DatabaseCopy#stamped stamp}. */
+    /** Returns the files of the store by name, without those of a {@linkplain DatabaseCopy#REAL_CURRENT stamp}. */
     Map<String, Part> storeFiles() {
         Map<String, Part> files = new LinkedHashMap<>();
         for (Part part : parts) {
@@ -140,8 +140,8 @@ public record Backup(String name, long version, String layout, List<Part> parts,
                 fields.put("source", Long.toString(origin.sourceVersion));
             }
             if (includesBlobs()) {
-                // The --keep of an earlier release must not replace this backup by one without blobs.
-                fields.put("database", origin.database + " with blobs").put("realDatabase", origin.database);
+                // Release 0.9.0 reads only this field, and has stored a false "database" beside it.
+                fields.put("realDatabase", origin.database);
                 out.append(",\"blobs\":")
                         .append(JSON.createArrayNode().addAll(blobs.stream().map(IncludedBlobs::encode).toList()));
             }
@@ -195,7 +195,7 @@ public record Backup(String name, long version, String layout, List<Part> parts,
             Backup read = new Backup(list.path("name").asText(), Long.parseLong(list.path("version").asText()),
                     list.path("layout").asText(), parts, origin.isMissingNode()
                             ? null
-                            : new Origin(origin.path(blobs.isEmpty() ? "database" : "realDatabase").asText(),
+                            : new Origin(origin.path(origin.has("realDatabase") ? "realDatabase" : "database").asText(),
                                     Long.parseLong(origin.path("restore").asText()),
                                     Long.parseLong(origin.path("from").asText()), origin.path("hold").asText(),
                                     origin.path("taken").asLong(), origin.path("scheduled").asBoolean(), tiers,

@@ -64,7 +64,7 @@ public final class LocalDatabases {
         if (!(files instanceof MemVfs)) {
             StoreCopy.Source source = new StoreCopy.Source(engine, ports, files, DataDirectory.ENGINE, false,
                     store::readVersion);
-            database.copyWith(() -> source.copy().of(store));
+            database.copyWith(source::copy);
         }
         return database;
     }

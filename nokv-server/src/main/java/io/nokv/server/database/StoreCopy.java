@@ -8,8 +8,6 @@ import io.nokv.base.vfs.VfsFile;
 import io.nokv.cluster.member.FormatMark;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.DatabaseCopy;
-import io.nokv.fsmeta.runtime.RestoreGuard;
-import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.replica.ReplicaCut;
 import io.nokv.kv.store.ChangeLog;
 import io.nokv.lsm.Engine;
@@ -67,7 +65,6 @@ final class StoreCopy implements DatabaseCopy {
     private final List<File> files;
     private final long version;
     private final String layout;
-    private TxnRunner server;
     private boolean closed;
 
     private StoreCopy(Source source) {
@@ -89,20 +86,6 @@ final class StoreCopy implements DatabaseCopy {
                 checkpoint.delete(source.files);
             }
         }
-    }
-
-    /** Lets {@link #stamped} read the mounts of the single server that is copied. */
-    StoreCopy of(TxnRunner transactions) {
-        server = transactions;
-        return this;
-    }
-
-    @Override
-    public DatabaseCopy stamped() {
-        int format = DataDirectory.parseLayout(layout).format();
-        return server != null
-                ? new StampedCopy(this, format, RestoreGuard.ranges(server.latest()), scratch())
-                : this;
     }
 
     /** Returns ports on which the checkpoint can be opened without changing it. */

@@ -24,8 +24,6 @@ import org.junit.jupiter.api.Test;
 /** Keeps the list of allowed exceptions in step with the comments that mark them in the tests. */
 final class AllowedExceptionsTest {
     private static final Path LIST = SourceTree.resolve("testing/allowed-exceptions.md");
-    private static final Path RELEASED_SQL = SourceTree
-            .resolve("testing/integration/src/test/resources/releases/allowed-differences.txt");
     private static final Pattern ROW = Pattern.compile("\\| `([a-z-]+)` \\| .+ \\| (.+) \\|");
     private static final Pattern MARKER = Pattern.compile("(?m)^\\s*(?://|#) Allowed: (.*)$");
     private static final Pattern LINK = Pattern.compile("]\\(([^#)]+)(?:#([^)]+))?\\)");
@@ -52,19 +50,12 @@ final class AllowedExceptionsTest {
 
     @Test
     void theTestsMarkExactlyTheListedExceptions() throws IOException {
-        Set<String> marked = new TreeSet<>(markers(Files.readString(RELEASED_SQL)));
+        Set<String> marked = new TreeSet<>();
         for (Path file : SOURCES) {
             marked.addAll(markers(Files.readString(file)));
         }
         assertEquals(Set.of(), without(marked, PROOFS.keySet()), "add these to " + LIST + ", with their proofs");
         assertEquals(Set.of(), without(PROOFS.keySet(), marked), "no test allows these; remove them from " + LIST);
-    }
-
-    @Test
-    void everyDifferenceFromAReleaseHasAnException() throws IOException {
-        for (String paragraph : Files.readString(RELEASED_SQL).split("\n\n", -1)) {
-            assertEquals(1, markers(paragraph).size(), "needs one line '# Allowed: NAME':\n" + paragraph);
-        }
     }
 
     @Test

@@ -219,7 +219,7 @@ class ServedBlobsTest {
         mount.member("fay", anns);
         for (String user : List.of("ann", "fay")) {
             Files.write(folder.resolve(user), bytes(9_000));
-            ProcessBuilder push = Release.of("0.7.0")
+            ProcessBuilder push = Release.previous()
                     .command(List.of("push", folder.toString(), "/ann/data", "--label", user, "--addr",
                             mount.server.grpcAddress(), "--user", user));
             push.environment().put("NOKV_PASSWORD", ServedMount.PASSWORD);

@@ -56,12 +56,12 @@ class NodeFormatsTest {
     void aNewClusterHasTheNewestFormat(int founders) throws IOException {
         try (TestCluster cluster = TestCluster.stopped(directory, founders).startAll()) {
             cluster.join();
-            assertFormat(cluster, 9, founders + 1);
+            assertFormat(cluster, 10, founders + 1);
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"nokv-6, 8", "nokv-9, 9"})
+    @CsvSource({"nokv-6, 9", "nokv-10, 10"})
     void aGrownServerKeepsItsFormatUntilTheOperatorsStep(String sample, int format) throws IOException {
         Path data = Files.createDirectory(directory.resolve("data"));
         DataDirectoryRecipe.unpack(sample, data);
@@ -70,7 +70,7 @@ class NodeFormatsTest {
             ClusterNode gateway = cluster.node(cluster.join(ClusterSection.GATEWAY));
             assertFormat(cluster, format, 2);
             CapturedRun.of("upgrade", "--addr", gateway.grpcAddress()).expect(0);
-            assertFormat(cluster, 9, 2);
+            assertFormat(cluster, 10, 2);
         }
     }
 

@@ -35,8 +35,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** The Python package in {@code clients/python}: installed outside the source tree, it passes its tests against a cluster with users and TLS. */
 @Tag(Tier.CLUSTER)
@@ -113,19 +111,10 @@ class PythonClientTest {
         return python.toString();
     }
 
-    /** The first release with a Python package is 0.3.0. */
-    static Stream<Release> releases() {
-        return Release.all().stream().dropWhile(release -> !release.version().equals("0.3.0"));
-    }
-
-    @ParameterizedTest
-    @MethodSource("releases")
-    void aReleasedPackagePassesItsOwnTests(Release release) throws Exception {
-        if (!release.equals(Release.previous())) {
-            Tier.requireAll();
-        }
+    @Test
+    void aReleasedPackagePassesItsOwnTests() throws Exception {
         requireModules("grpc google.protobuf fsspec pandas pip setuptools wheel");
-        Path project = release.pythonProject(directory.resolve("release"));
+        Path project = Release.previous().pythonProject(directory.resolve("release"));
         // Its stubs are compared with the schema of its own release.
         Path descriptor = directory.resolve("released-descriptor");
         run(PYTHON, "-B", "-c", "import sys; sys.path.insert(0, sys.argv[1]); from nokv.fsmeta.v1 import fsmeta_pb2;"
@@ -135,14 +124,10 @@ class PythonClientTest {
     }
 
     /** The tests of a release stand for the programs that its users wrote. */
-    @ParameterizedTest
-    @MethodSource("releases")
-    void theCurrentPackagePassesTheTestsOfARelease(Release release) throws Exception {
-        if (!release.equals(Release.previous())) {
-            Tier.requireAll();
-        }
+    @Test
+    void theCurrentPackagePassesTheTestsOfARelease() throws Exception {
         requireModules("grpc google.protobuf fsspec pandas pip setuptools wheel");
-        runTests(PYTHON, PACKAGE, schema(), release.pythonTests(directory.resolve("release")));
+        runTests(PYTHON, PACKAGE, schema(), Release.previous().pythonTests(directory.resolve("release")));
     }
 
     private static byte[] schema() {

@@ -95,7 +95,7 @@ class UpgradeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {3, 4, 5, 6, 7})
+    @ValueSource(ints = {3, 4, 5, 6, 7, 8})
     @Tag(Tier.CLUSTER)
     void aClusterOfEachLaterFormat(int format) throws Exception {
         DataDirectoryRecipe.unpack("nokv-" + format + "-cluster", directory);
@@ -104,7 +104,7 @@ class UpgradeTest {
                 DataDirectoryRecipe.checkNamespace("jdbc:nokv://" + node.jdbcAddress());
             }
             String address = cluster.node(1).grpcAddress();
-            assertTrue(CapturedRun.of("upgrade", "--addr", address).expect(0).out().contains("has format 9"));
+            assertTrue(CapturedRun.of("upgrade", "--addr", address).expect(0).out().contains("has format 10"));
             CapturedRun.of("fsck", "--addr", address).expect(0);
         }
     }
@@ -129,14 +129,14 @@ class UpgradeTest {
                 assertTrue(servers.stream().allMatch(server -> server.database() == null));
             }
             Directories.delete(obstacle.getParent());
-            assertEquals(List.of("nokv 8 node", earlier), List.of(mark(1), mark(2)));
+            assertEquals(List.of("nokv 9 node", earlier), List.of(mark(1), mark(2)));
             try (ExecutorService threads = Executors.newCachedThreadPool()) {
                 CompletableFuture.allOf(cluster.founderIds().stream()
                         .map(node -> CompletableFuture.runAsync(() -> cluster.start(node), threads))
                         .toArray(CompletableFuture<?>[]::new)).join();
             }
             cluster.startAll().awaitReady();
-            assertEquals(Collections.nCopies(3, "nokv 8 node"), List.of(mark(1), mark(2), mark(3)));
+            assertEquals(Collections.nCopies(3, "nokv 9 node"), List.of(mark(1), mark(2), mark(3)));
             return cluster;
         } catch (IOException | RuntimeException | Error e) {
             cluster.close();

@@ -31,7 +31,9 @@ class Format8Test extends ReleasedStores {
     @Override
     void check(Namespace root, Namespace ada, String jdbcAddress) throws IOException, SQLException {
         String url = "jdbc:nokv://" + jdbcAddress + "/" + MOUNT;
-        assertEquals(8, root.storageFormat().active());
+        assertEquals(StorageFormat.OLDEST, root.storageFormat().active());
+        assertEquals(Set.of(MountOption.POSIX_DEFAULTS), root.mount(MOUNT).options());
+        assertEquals(Set.of(MountOption.SERVE_BLOBS), root.mount(SERVED).options());
         checkRows(root, ada, url);
         assertEquals(StorageFormat.NEWEST, root.finalizeUpgrade().active());
         checkRows(root, ada, url);
@@ -42,8 +44,6 @@ class Format8Test extends ReleasedStores {
     /** The kept attributes expire, so only the final check of the database reads them. */
     private static void checkRows(Namespace root, Namespace ada, String url) throws IOException, SQLException {
         assertEquals(StoredRights.recorded("features-8"), StoredRights.of(root, Map.of("ada", ada)));
-        assertEquals(Set.of(MountOption.POSIX_DEFAULTS), root.mount(MOUNT).options());
-        assertEquals(Set.of(MountOption.SERVE_BLOBS), root.mount(SERVED).options());
         Import source = root.sources().imports(MOUNT, 0).getFirst();
         assertEquals("file:///tree", source.address());
         assertEquals(List.of("locked"), source.coverage().unreadPaths());

@@ -8,15 +8,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A version of the manual whose examples run with today's commands, each in the configuration that it assumes. */
+/** A version of the manual whose examples run with today's commands. */
 enum Edition {
     CURRENT,
     /** The manual of the previous release. */
-    PREVIOUS,
-    /** The manual of release 0.7.0, which has no tracked paths. */
-    BEFORE_TRACKING,
-    /** The manual of release 0.6.0, which has no projects. */
-    BEFORE_PROJECTS;
+    PREVIOUS;
 
     /** Returns the editions that assume a project. */
     static List<Edition> withProjects() {
@@ -32,23 +28,19 @@ enum Edition {
         return page(name).blocks().stream().map(Page.Block::text).toList();
     }
 
-    private Release release() {
-        return this == PREVIOUS ? Release.previous() : Release.of(this == BEFORE_TRACKING ? "0.7.0" : "0.6.0");
-    }
-
     /** Returns the root of the source tree that has the manual. */
     Path root() throws IOException, InterruptedException {
-        return this == CURRENT ? SourceTree.ROOT : release().tree();
+        return this == CURRENT ? SourceTree.ROOT : Release.previous().tree();
     }
 
     /** Returns a page. Those of a release are in its source tree. */
     Page page(String name) throws IOException, InterruptedException {
-        return this == CURRENT ? Page.of(name) : new Page(name, release().page(name));
+        return this == CURRENT ? Page.of(name) : new Page(name, Release.previous().page(name));
     }
 
     /** Starts the server for commands that run in {@code directory}. */
     LocalServer start(Path directory) {
-        UserShell.at(directory).ok(this == BEFORE_PROJECTS ? "postgres-mode --enable" : "init");
+        UserShell.at(directory).ok("init");
         return LocalServer.start(directory.resolve("nokv-data"));
     }
 }

@@ -67,10 +67,7 @@ final class FollowGuideTest {
                         .replace("localhost:8090", server.grpcAddress())
                         .replace("localhost:8765", server.jdbcAddress());
                 switch (block.info()) {
-                    case "sh" -> shell(code
-                            + (edition != Edition.BEFORE_PROJECTS && code.contains("truncate --size")
-                                    ? DELETE_ACCOUNT
-                                    : ""));
+                    case "sh" -> shell(code + (code.contains("truncate --size") ? DELETE_ACCOUNT : ""));
                     case "sql" -> {
                         output = sql(code, statement);
                         assumeFalse(code.contains("maintains_atime")

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,14 +29,6 @@ final class VersionGuidesTest {
     @AfterEach
     void stop() {
         shell.close();
-    }
-
-    /** {@link TrackingGuideTest} follows the later editions of this guide, which need hosts of their own. */
-    @Test
-    void twoUsersShareADatasetThroughGit() throws Exception {
-        follow(Edition.BEFORE_TRACKING, "docs/guides/datasets.md");
-        assertEquals("", output(shell.sh("git status --porcelain")));
-        assertEquals("ben", shell.server().database().namespace().snapshots("default").getLast().fixed().author());
     }
 
     @ParameterizedTest

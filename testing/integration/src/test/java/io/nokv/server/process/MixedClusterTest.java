@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,8 +58,7 @@ class MixedClusterTest {
     /** The split records of this release, and the commits that it logs in the root, reach leaders of the earlier one. */
     @Test
     void thePreviousReleaseLeadsRegionsThatThisOneHasSplit() throws Exception {
-        Release release = Release.previous();
-        OtherVersion old = OtherVersion.in(release.tree().toString());
+        OtherVersion old = OtherVersion.in(Release.previous().tree().toString());
         try (StormCluster cluster = new StormCluster(directory, old)) {
             cluster.upgrade(0);
             cluster.leadAllFrom(0);
@@ -88,7 +88,7 @@ class MixedClusterTest {
                 String warnings = CapturedRun.of("backup", backup, "--addr", earlierAddress).expect(0).err();
                 assertFalse(warnings.contains("this backup holds no blobs"), warnings);
                 CapturedRun.of("backup", backup, "--verify").expect(0);
-                assertTheNewFormatWaitsForTheLastNode(cluster, release, upgraded, to);
+                assertTheNewFormatWaitsForTheLastNode(cluster, upgraded, to);
                 finalizeAfterAnEarlierGateway(cluster, old, upgraded);
                 assertEquals(StorageFormat.NEWEST, upgraded.storageFormat().active());
             }
@@ -141,15 +141,16 @@ class MixedClusterTest {
     }
 
     /** Starts with only node 0 upgraded. The cluster keeps the features of its release's format meanwhile. */
-    private static void assertTheNewFormatWaitsForTheLastNode(StormCluster cluster, Release release, Namespace upgraded,
-            long directory) throws Exception {
+    private static void assertTheNewFormatWaitsForTheLastNode(StormCluster cluster, Namespace upgraded, long directory)
+            throws Exception {
         for (int node = 0; node < StormCluster.NODES; node++) {
             cluster.drain(node, false);
         }
         assertTrue(upgraded.createFixedSnapshot(MOUNT, directory, "v1", "", "", true).isFixed());
         DraftInfo draft = upgraded.drafts().create(MOUNT, directory, 0, ROOT, FileName.of("draft"), _ -> {});
-        ReleasedDefinitions definitions = new ReleasedDefinitions(release);
-        ReleasedDefinitions.run(url(cluster, 1), definitions.statements());
+        ReleasedDefinitions definitions = new ReleasedDefinitions(StorageFormat.OLDEST);
+        ReleasedDefinitions.run(url(cluster, 1),
+                Stream.concat(Stream.of("SET nokv.dialect = nokv"), definitions.statements().stream()).toList());
         long cursor = upgraded.readVersion();
         for (int node = 1; node < StormCluster.NODES; node++) {
             definitions.alter(url(cluster, 0), node);

@@ -23,12 +23,12 @@ final class ApiRecorder {
     private static final Pattern JAVA_BLOCK = Pattern.compile("(?s)```java\n.*?```");
     private static final Pattern SIMPLE_NAME = Pattern.compile("(?<![.\\w])[A-Z]\\w+");
     /** The pages for users. The others describe internals. */
-    private static final String MANUAL = "README\\.md|examples/.*\\.md|docs/(guides/.*|reference/.*|getting-started|concepts"
-            + "|commands|connect|grpc|sql|operate|cluster|primitives|errors|limits)\\.md";
+    private static final String MANUAL = "README\\.md|examples/.*\\.md|docs/(guides/.*|reference/.*|getting-started"
+            + "|concepts)\\.md";
 
     private ApiRecorder() {}
 
-    /** Returns the lines of the record: each class or message, then its members with indentation. Omits what an earlier record has. */
+    /** Returns the lines of the record: each class or message, then its members with indentation. */
     static List<String> record(Release release, Path directory) throws IOException, InterruptedException {
         Set<String> qualified = new HashSet<>();
         Set<String> simple = new HashSet<>();
@@ -49,7 +49,6 @@ final class ApiRecorder {
         });
         NavigableSet<String> lines = new TreeSet<>(Release
                 .output(release.java(ApiSurface.class, Files.write(directory.resolve("classes"), classes).toString())));
-        release.predecessors().forEach(earlier -> read(earlier).forEach(lines::remove));
         List<String> out = new ArrayList<>();
         String owner = "";
         for (String line : lines) {
@@ -62,7 +61,7 @@ final class ApiRecorder {
         return out;
     }
 
-    /** Returns the lines of {@link ApiSurface} that a release added. */
+    /** Returns the lines of {@link ApiSurface} of a release. */
     static List<String> read(Release release) {
         List<String> lines = new ArrayList<>();
         String owner = "";

@@ -28,6 +28,7 @@ import io.nokv.fsmeta.api.JournalConsumer;
 import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.Journals;
 import io.nokv.fsmeta.api.KeptAttributes;
+import io.nokv.fsmeta.api.Lineage;
 import io.nokv.fsmeta.api.MergeOptions;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountRestore;
@@ -60,11 +61,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * A program that uses the Java client's calls, with the current classes or with those of a release. Each release adds a class of calls, which only
- * that release and later ones load. The existing calls cannot change, because their results are recorded.
+ * A program that uses the Java client's calls, with the current classes or with those of a release. The calls can change only
+ * when a release is recorded, and must exist in that release.
  */
 final class ClientCalls {
     static final String FILE = "calls.txt";
@@ -80,13 +82,13 @@ final class ClientCalls {
         this.calls = calls;
     }
 
-    /** Prints the transcript. The arguments are those of {@link #run}. */
+    /** Prints the transcript. The argument is that of {@link #run}. */
     public static void main(String[] arguments) {
-        run(arguments[0], arguments[1]).forEach(System.out::println);
+        run(arguments[0]).forEach(System.out::println);
     }
 
-    /** Makes the calls that release {@code version} has, on a new database at the gRPC address. Uses both transports. */
-    static List<String> run(String version, String address) {
+    /** Makes the calls on a new database at the gRPC address. Uses both transports. */
+    static List<String> run(String address) {
         int colon = address.lastIndexOf(':');
         NamespaceClientOptions options = NamespaceClientOptions.of(address.substring(0, colon),
                 Integer.parseInt(address.substring(colon + 1)));
@@ -94,17 +96,20 @@ final class ClientCalls {
         for (boolean pipelined : List.of(true, false)) {
             try (NamespaceClient client = NamespaceClient.connect(options.withPipelined(pipelined))) {
                 ClientCalls program = new ClientCalls(client, pipelined ? "pipelined" : "unary", new Transcript());
-                List<Runnable> releases = List.of(() -> program.new Release1().run(),
-                        () -> program.new Release2().run(),
-                        () -> program.new Release3().run(), () -> program.new Release4().run(),
-                        () -> program.new Release5().run(), () -> program.new Release6().run(),
-                        () -> program.new Release7().run(), () -> program.new Release8().run());
-                releases.subList(0, Integer.parseInt(version.split("\\.", -1)[1])).forEach(Runnable::run);
+                program.new Release1().run();
+                program.new Release2().run();
+                program.new Release3().run();
+                program.new Release4().run();
+                program.new Release5().run();
+                program.new Release6().run();
+                program.new Release7().run();
+                program.new Release8().run();
+                program.new Release9().run();
                 program.calls.add("retireMount", () -> client.retireMount(program.mount));
                 transcripts.add(program.calls.lines());
             }
         }
-        List<String> different = Transcript.missing(transcripts.get(0), transcripts.get(1));
+        Map<String, String> different = Transcript.missing(transcripts.get(0), transcripts.get(1));
         if (!different.isEmpty()) {
             throw new AssertionError("the transports return different results: " + different);
         }
@@ -512,6 +517,23 @@ final class ClientCalls {
             calls.add("listBlobs", () -> contents.listBlobs(mount, "").referenced().size());
             calls.add("readBlobMove", () -> contents.moveBlobs(mount, BlobMove.Phase.NONE, 0, BlobMove.Store.NONE));
             calls.add("probeBlobStore", () -> contents.transfers().probe(mount, "", _ -> false));
+        }
+    }
+
+    private final class Release9 {
+        void run() {
+            long directory = inode("/patched");
+            long parent = client.resolveVersion(mount, "v7", null).snapshot().readVersion();
+            Patch patch = new Patch(directory, 9, 1, 0, new CommitLabel("v9", "ninth", "ada"),
+                    new Lineage(List.of(parent), directory, false));
+            try (Namespace.Watch watch = client.watchSubtreeWithLabels(mount, directory, 0)) {
+                client.drafts().stagePatch(mount, patch, 0, List.of(PatchEdit.setOwner("e/f", 7, 8)));
+                long version = client.drafts().publishPatch(mount, patch, _ -> {});
+                calls.add("childFile", () -> client.stat(mount, EntryPath.of("/patched/e/f"), version));
+                calls.add("watchWithLabels", () -> watch.next(WAIT_MILLIS).kind());
+            }
+            calls.add("parentOfChild", () -> List.of(parent)
+                    .equals(client.resolveVersion(mount, "v9", null).snapshot().fixed().parents()));
         }
     }
 }

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.Programs;
 import io.nokv.server.process.OtherVersion;
+import io.nokv.server.releases.AllowedDifferences.Kind;
 import io.nokv.testing.Await;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Jvm;
 import io.nokv.testing.SourceTree;
-import io.nokv.testing.Tier;
 import io.nokv.testing.Tools;
 import java.io.File;
 import java.io.IOException;
@@ -27,28 +27,19 @@ import java.util.stream.Stream;
 /** A released commit: its sources in the Git history, its build, and its records. */
 public record Release(String version, String commit) {
     static final Path RECORDS = SourceTree.resolve("testing/integration/src/test/resources/releases");
-    /** One line for each release, oldest first: the version and the full commit id, by which a shallow clone can fetch it. */
+    /** The version of the previous release and its full commit id, by which a shallow clone can fetch it. */
     static final Path INDEX = RECORDS.resolve("releases.txt");
 
-    public static List<Release> all() {
-        return lines(INDEX).stream().map(line -> line.split(" ", -1)).map(words -> new Release(words[0], words[1]))
-                .toList();
-    }
-
-    /** Returns the release with this version. */
-    public static Release of(String version) {
-        return all().stream().filter(release -> release.version.equals(version)).findFirst().orElseThrow();
-    }
-
-    /** Returns the newest release, whose own tests run against the current code. */
+    /** Returns the newest release, whose programs run against the current code. */
     public static Release previous() {
-        return all().getLast();
+        String[] words = lines(INDEX).getFirst().split(" ", -1);
+        return new Release(words[0], words[1]);
     }
 
-    /** Returns the releases that the current tier builds: the newest one, or all of them with {@code --all}. */
-    public static List<Release> built() {
-        List<Release> all = all();
-        return all.subList(all.size() - Tier.size(1, all.size()), all.size());
+    /** Returns the version of the release after this one. */
+    String nextVersion() {
+        String[] numbers = version.split("\\.", -1);
+        return numbers[0] + "." + (Integer.parseInt(numbers[1]) + 1) + ".0";
     }
 
     static List<String> lines(Path file) {
@@ -62,11 +53,6 @@ public record Release(String version, String commit) {
     /** Returns the file of one of this release's records. */
     Path record(String name) {
         return RECORDS.resolve(version).resolve(name);
-    }
-
-    /** Returns the releases before this one. */
-    List<Release> predecessors() {
-        return all().stream().takeWhile(release -> !release.version.equals(version)).toList();
     }
 
     /** Returns the paths of the commit's files that match {@code regex}. */
@@ -99,19 +85,10 @@ public record Release(String version, String commit) {
         if (!isBuilt) {
             unpack(tree);
         }
-        if (!isBuilt || (startsOften() && OtherVersion.startupCache(tree).isEmpty())) {
-            run(Map.of("JAVA_HOME", System.getProperty("java.home"), "NOKV_BUILD", "on", "NOKV_AOT", startupCache()),
+        if (!isBuilt || OtherVersion.startupCache(tree).isEmpty()) {
+            run(Map.of("JAVA_HOME", System.getProperty("java.home"), "NOKV_BUILD", "on", "NOKV_AOT", "on"),
                     tree.resolve("nokv").toString(), "build");
         }
-    }
-
-    /** Returns whether the tests start enough processes of this release to pay for its startup cache. */
-    private boolean startsOften() {
-        return predecessors().size() >= all().size() - 2;
-    }
-
-    private String startupCache() {
-        return startsOften() ? "on" : "off";
     }
 
     /** Writes the commit's files into {@code tree}, and returns it. */
@@ -127,19 +104,19 @@ public record Release(String version, String commit) {
     /** Unpacks the release into {@code tree}, and returns the directory of its Python tests. Disables those that are listed as outdated. */
     public Path pythonTests(Path tree) throws IOException, InterruptedException {
         Path tests = pythonProject(tree).resolve("tests");
-        disable(tests, Differences.Kind.PYTHON);
+        disable(tests, Kind.PYTHON);
         return tests;
     }
 
-    /** Unpacks the release into {@code tree}, and returns its Python project. Disables the tests that expect the server to lack a capability. */
+    /** Unpacks the release into {@code tree}, and returns its Python project. Disables the tests that expect the earlier server. */
     public Path pythonProject(Path tree) throws IOException, InterruptedException {
         Path project = unpack(tree).resolve("clients/python");
-        disable(project.resolve("tests"), Differences.Kind.CAPABILITY);
+        disable(project.resolve("tests"), Kind.SERVER);
         return project;
     }
 
-    private void disable(Path tests, Differences.Kind kind) throws IOException {
-        for (String line : Differences.listed(this, kind)) {
+    private void disable(Path tests, Kind kind) throws IOException {
+        for (String line : listed(kind)) {
             String[] words = line.split(" ", -1);
             Path module = tests.resolve(words[0] + ".py");
             String source = Files.readString(module);
@@ -149,17 +126,23 @@ public record Release(String version, String commit) {
         }
     }
 
-    /** Returns the lines of a page of the manual, with the listed corrections of its results. */
+    /** Returns the lines of a page of the manual, with the listed corrections. A skipped page has none. */
     public List<String> page(String name) throws IOException, InterruptedException {
         String text = source(name);
-        for (String line : Differences.listed(this, Differences.Kind.PAGE)) {
-            if (line.startsWith(name + " ")) {
+        for (String line : listed(Kind.PAGE)) {
+            if (line.equals(name)) {
+                return List.of();
+            } else if (line.startsWith(name + " ")) {
                 String[] results = line.substring(name.length() + 1).translateEscapes().split(" => ", 2);
                 assertTrue(text.contains(results[0]), "no such result: " + line);
                 text = text.replace(results[0], results[1]);
             }
         }
         return text.lines().toList();
+    }
+
+    private static List<String> listed(Kind kind) {
+        return AllowedDifferences.read().lines(kind).stream().map(AllowedDifferences.Line::text).toList();
     }
 
     /** Fetches the commit if a shallow clone lacks it. If it is still missing, the test fails in CI, and is skipped elsewhere. */
@@ -200,7 +183,7 @@ public record Release(String version, String commit) {
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().putAll(Map.of("JAVA_HOME", System.getProperty("java.home"), "NOKV_BUILD", "off",
-                "NOKV_AOT", startupCache(), "NOKV_JAVA_OPTS", "-Xmx1g -XX:TieredStopAtLevel=1"));
+                "NOKV_AOT", "on", "NOKV_JAVA_OPTS", "-Xmx1g -XX:TieredStopAtLevel=1"));
         return builder;
     }
 

@@ -7,7 +7,6 @@ import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -27,14 +26,12 @@ class ReleaseRecorderTest {
     @TempDir
     private Path directory;
 
-    /** Returns the release to record, and adds it to the index if it is new. */
+    /** Returns the release to record, and makes it the previous release. */
     private static Release release() throws IOException {
         String[] words = System.getProperty("nokv.record").split(":", -1);
         assertEquals(40, words[1].length(), "give the full commit id, because a shallow clone can fetch no other");
         Release release = new Release(words[0], words[1]);
-        if (!Release.all().contains(release)) {
-            Files.write(Release.INDEX, List.of(words[0] + " " + words[1]), StandardOpenOption.APPEND);
-        }
+        Files.write(Release.INDEX, List.of(words[0] + " " + words[1]));
         return release;
     }
 
@@ -47,7 +44,7 @@ class ReleaseRecorderTest {
     void recordsTheStatements() throws Exception {
         Release release = release();
         List<String> lines = SqlRecorder.record(release, directory);
-        assertFalse(lines.isEmpty(), "the release has no new statements");
+        assertFalse(lines.isEmpty(), "the release has no statements");
         write(release.record(SqlRecorder.FILE), lines);
     }
 
@@ -56,7 +53,7 @@ class ReleaseRecorderTest {
         Release release = release();
         try (ReleasedServer server = new ReleasedServer(release, directory)) {
             write(release.record(ClientCalls.FILE),
-                    Release.output(release.java(ClientCalls.class, release.version(), server.endpoints().grpc())));
+                    Release.output(release.java(ClientCalls.class, server.endpoints().grpc())));
         }
     }
 
@@ -65,7 +62,7 @@ class ReleaseRecorderTest {
     void recordsTheCommands() throws Exception {
         Release release = release();
         List<String> lines = new ArrayList<>();
-        for (String page : release.files("docs/(commands|reference/commands/.*)\\.md")) {
+        for (String page : release.files("docs/reference/commands/.*\\.md")) {
             String shared = "";
             for (String section : release.source(page).split("(?m)^#+ (?!Server options)", -1)) {
                 if (section.startsWith("`nokv ")) {

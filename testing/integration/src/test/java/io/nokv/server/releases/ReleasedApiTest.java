@@ -1,10 +1,6 @@
 package io.nokv.server.releases;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-
 import io.nokv.server.cli.CommandModel;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,46 +10,43 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Programs and scripts that were written for a release still compile and start: no signature or option is gone, and no implementation lacks a method. */
+/** Programs and scripts for the previous release still compile and start: no signature or option is gone, and no implementation lacks a method. */
 class ReleasedApiTest {
     @Test
     void theRecordedSignaturesRemain() {
-        List<String> breaks = new ArrayList<>();
+        Differences differences = new Differences(AllowedDifferences.Kind.API);
         Set<String> current = new HashSet<>(ApiSurface.schema());
-        Set<String> recorded = new TreeSet<>();
-        for (Release release : Release.all()) {
-            Set<String> added = new TreeSet<>(ApiRecorder.read(release));
-            recorded.addAll(added);
-            for (String owner : added.stream().map(ApiRecorder::owner).collect(Collectors.toSet())) {
-                Set<String> lines = owner.startsWith(ApiSurface.SCHEMA) ? Set.of() : linesOf(owner);
-                current.addAll(lines);
-                // An implementation that is as old as the type defines only the abstract methods of that release.
-                if (added.contains(owner + ApiSurface.EXTENSIBLE)) {
-                    lines.stream().filter(line -> line.endsWith(ApiSurface.ABSTRACT) && !recorded.contains(line))
-                            .forEach(line -> breaks.add("added " + line));
-                }
+        Set<String> recorded = new TreeSet<>(ApiRecorder.read(Release.previous()));
+        for (String owner : recorded.stream().map(ApiRecorder::owner).distinct().toList()) {
+            Set<String> lines = owner.startsWith(ApiSurface.SCHEMA) ? Set.of() : linesOf(owner);
+            current.addAll(lines);
+            if (recorded.contains(owner + ApiSurface.EXTENSIBLE)) {
+                lines.stream().filter(line -> line.endsWith(ApiSurface.ABSTRACT) && !recorded.contains(line))
+                        .forEach(line -> differences.add(ApiRecorder.FILE, "added " + line, ""));
             }
         }
         Set<String> callable = current.stream().map(ReleasedApiTest::withoutAbstract).collect(Collectors.toSet());
         recorded.stream().map(ReleasedApiTest::withoutAbstract).distinct().filter(line -> !callable.contains(line))
-                .forEach(line -> breaks.add("removed " + line));
-        assertEquals("", String.join("\n", breaks), "keep each signature, and give a new interface method a default");
+                .forEach(line -> differences.add(ApiRecorder.FILE, "removed " + line, ""));
+        differences.assertExact();
     }
 
     @Test
     void theRecordedCommandsKeepTheirOptions() {
+        Differences differences = new Differences(AllowedDifferences.Kind.OPTION);
         Map<String, CommandSpec> commands = CommandModel.commands();
-        for (Release release : Release.all()) {
-            for (String line : Release.lines(release.record(ReleaseRecorderTest.COMMANDS))) {
-                List<String> words = List.of(line.split(" (?=-)", -1));
-                CommandSpec command = commands.get(words.getFirst());
-                assertNotNull(command, line);
-                assertEquals(List.of(),
-                        words.stream().skip(1).filter(option -> !command.optionsMap().containsKey(option))
-                                .toList(),
-                        line);
+        for (String line : Release.lines(Release.previous().record(ReleaseRecorderTest.COMMANDS))) {
+            List<String> words = List.of(line.split(" (?=-)", -1));
+            String name = words.getFirst();
+            CommandSpec command = commands.get(name);
+            if (command == null) {
+                differences.add(ReleaseRecorderTest.COMMANDS, name, "");
+            } else {
+                words.stream().skip(1).filter(option -> !command.optionsMap().containsKey(option))
+                        .forEach(option -> differences.add(ReleaseRecorderTest.COMMANDS, name + " " + option, ""));
             }
         }
+        differences.assertExact();
     }
 
     private static Set<String> linesOf(String className) {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.nokv.base.format.StorageFormat;
-import io.nokv.fsmeta.api.BlobMove;
 import io.nokv.fsmeta.runtime.InstalledPostgres;
 import io.nokv.kv.postgres.PostgresAddress;
 import io.nokv.server.backup.Backup;
@@ -22,21 +21,17 @@ import io.nokv.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The backup command of a release copies a later format. The current release restores that backup, and the earlier one
- * never serves it. The previous release restores backups until the upgrade is finalized.
+ * The backup command of the previous release copies the newest format. The current release restores that backup, and the
+ * previous one never serves it. The previous release restores backups until the upgrade is finalized.
  */
 @Tag(Tier.SYSTEM)
 final class ReleasedBackupsTest {
     private static final String BYTES = "x".repeat(10_000);
-    private static final String STAMP = "versions before 900000000000000000";
 
     private final UserShell shell;
 
@@ -44,55 +39,39 @@ final class ReleasedBackupsTest {
         shell = UserShell.at(directory);
     }
 
-    static List<Release> releases() {
-        return Release.all().stream().skip(Release.of(Tier.size(0, 1) == 0 ? "0.6.0" : "0.4.0").predecessors().size())
-                .toList();
-    }
-
-    /** The record of a copy has fields that releases before 0.7.0 do not know. */
-    @ParameterizedTest
-    @MethodSource("releases")
-    void aCopiedServer(Release release) throws Exception {
+    @Test
+    void aCopiedServer() throws Exception {
         LocalServer.start(shell.file("original")).close();
         shell.ok("backup ./shared --data original");
         String ofOriginal = newest("shared").name();
         shell.copy("original", "data");
         try (LocalServer server = LocalServer.start(shell.file("data"))) {
-            succeed(release, "backup shared --keep 1 --addr " + server.grpcAddress() + " | Z");
+            succeed("backup shared --keep 1 --addr " + server.grpcAddress() + " | Z");
             assertContains(ofOriginal, shell.ok("backup ./shared --list").out());
-            check(release, server.grpcAddress(), StorageFormat.NEWEST);
+            check(server.grpcAddress(), StorageFormat.NEWEST);
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("releases")
-    void aPostgresStore(Release release) throws Exception {
+    @Test
+    void aPostgresStore() throws Exception {
         try (LocalServer server = startOn(InstalledPostgres.shared().database())) {
-            check(release, server.grpcAddress(), StorageFormat.NEWEST);
+            check(server.grpcAddress(), StorageFormat.NEWEST);
         }
     }
 
-    /** Returns the last release whose command cannot read a stamp, and the previous release. */
-    static List<Release> withAndWithoutStamps() {
-        return List.of(Release.of("0.6.0"), Release.previous());
-    }
-
-    @ParameterizedTest
-    @MethodSource("withAndWithoutStamps")
+    @Test
     @Tag(Tier.CLUSTER)
-    void aCluster(Release release) throws Exception {
+    void aCluster() throws Exception {
         try (TestCluster cluster = new TestCluster(shell.cd("cluster").directory())) {
-            check(release, cluster.follower().grpcAddress(), StorageFormat.NEWEST);
+            check(cluster.follower().grpcAddress(), StorageFormat.NEWEST);
         }
     }
 
-    /** Release 0.7.0 has written the directory, but must not restore it once it is migrated. */
-    @ParameterizedTest
-    @MethodSource("releases")
-    void aServerWhoseUpgradeIsNotFinalized(Release release) throws Exception {
+    @Test
+    void aServerWhoseUpgradeIsNotFinalized() throws Exception {
         DataDirectoryRecipe.unpack("nokv-7", shell.cd("data").directory());
         try (LocalServer server = LocalServer.start(shell.file("data"))) {
-            check(release, server.grpcAddress(), StorageFormat.OLDEST);
+            check(server.grpcAddress(), StorageFormat.OLDEST);
         }
     }
 
@@ -109,28 +88,8 @@ final class ReleasedBackupsTest {
             founder.terminate();
         }
         try (LocalServer server = startOn(address)) {
-            check(Release.previous(), server.grpcAddress(), StorageFormat.OLDEST);
+            check(server.grpcAddress(), StorageFormat.OLDEST);
         }
-    }
-
-    @Test
-    void aReleasedCommandPrunesNoBackupWithBlobs() throws Exception {
-        UserShell project = shell.cd("project");
-        project.ok("init");
-        Files.writeString(project.cd("folder").file("f"), BYTES);
-        project.ok("push ./folder /ds --label v1");
-        project.ok("backup ./../backups");
-        String withBlobs = newest("backups").name();
-        try (LocalServer server = LocalServer.start(project.file("nokv-data"))) {
-            server.database().namespace().contents().moveBlobs("default", BlobMove.Phase.COPYING, 0,
-                    new BlobMove.Store(shell.file("target").toString(), "", ""));
-            succeed(Release.of("0.7.0"), "backup backups --keep 1 --addr " + server.grpcAddress() + " | Z",
-                    "backup backups --list | " + withBlobs);
-        }
-        Directories.delete(project.directory());
-        shell.ok("restore ./backups --data new --backup " + withBlobs);
-        shell.ok("pull /ds@v1 ./pulled --data new");
-        assertEquals(BYTES, Files.readString(shell.file("pulled/f")));
     }
 
     @Test
@@ -140,7 +99,7 @@ final class ReleasedBackupsTest {
         Files.writeString(project.cd("folder").file("f"), BYTES);
         project.ok("push ./folder /ds --label v1");
         try (LocalServer server = LocalServer.start(project.file("nokv-data"))) {
-            succeed(Release.previous(), "backup backups --blobs --addr " + server.grpcAddress() + " | Z",
+            succeed("backup backups --blobs --addr " + server.grpcAddress() + " | Z",
                     "backup backups --verify | none");
         }
         Directories.delete(project.directory());
@@ -149,12 +108,25 @@ final class ReleasedBackupsTest {
         assertEquals(BYTES, Files.readString(shell.file("pulled/f")));
     }
 
+    /** An operator who goes back to the previous release still has the blobs, and prunes the backups of both releases. */
+    @Test
+    void thePreviousReleaseRestoresAndPrunesABackupWithBlobs() throws Exception {
+        UserShell project = shell.cd("project");
+        ChildProcess.run(project.prepare(Release.previous().command(List.of("init"))));
+        Files.writeString(project.cd("folder").file("f"), BYTES);
+        project.ok("push ./folder /ds --label v1");
+        project.ok("backup ./../backups --blobs");
+        succeed("restore backups --data old | .", "pull /ds@v1 pulled --data old | .",
+                "backup backups --blobs --keep 1 --data project/nokv-data | removed: 1");
+        assertEquals(BYTES, Files.readString(shell.file("pulled/f")));
+    }
+
     private LocalServer startOn(PostgresAddress store) {
         return LocalServer.start(shell.file("data"), new ConfigLayers().flag("--store", "store.url", store).config()
                 .withPorts(null, 0, 0, 0).withPostgresPort(0));
     }
 
-    private void check(Release release, String address, int format) throws Exception {
+    private void check(String address, int format) throws Exception {
         String at = " --addr " + address;
         shell.ok("mount set-storage default --blob-store " + shell.file("blobs") + at);
         shell.ok("blobs claim" + at);
@@ -163,19 +135,15 @@ final class ReleasedBackupsTest {
         shell.ok("backup ./own" + at);
         Backup own = newest("own");
         shell.ok("mount register later" + at);
-        succeed(release, "backup backups" + at + " | held until", "backup backups --keep 1" + at + " | removed: 1",
-                "backup backups --list | Z");
-        // The check of the blobs parses every key, and earlier releases do not know those of a push.
-        if (!Release.of("0.7.0").predecessors().contains(release)) {
-            succeed(release, "backup backups --verify | none");
-        }
+        succeed("backup backups" + at + " | held until", "backup backups --keep 1" + at + " | removed: 1",
+                "backup backups --list | Z", "backup backups --verify | none");
         assertEquals(own.layout(), newest("backups").layout());
 
-        if (release.version().equals(StorageFormat.releaseOf(format))) {
-            succeed(release, "restore backups --data old | .", "mount list --data old | later",
+        if (format == StorageFormat.OLDEST) {
+            succeed("restore backups --data old | .", "mount list --data old | later",
                     "restore own --data ofCurrent | .", "fsck --data ofCurrent | .");
         } else {
-            assertNoRestore(release);
+            assertNoRestore();
         }
 
         shell.ok("backup ./backups --verify");
@@ -193,19 +161,11 @@ final class ReleasedBackupsTest {
         shell.ok("backup ./backups --verify");
     }
 
-    private void assertNoRestore(Release release) throws Exception {
-        boolean readsStamps = !Release.of("0.8.0").predecessors().contains(release);
-        String reason = readsStamps ? "data format that this release does not support" : STAMP;
-        assertRejected(release, "restore backups --data old", reason);
-        if (readsStamps) {
-            assertFalse(Files.exists(shell.file("old/nokv.format")));
-        } else {
-            assertRejected(release, "mount list --data old", reason);
-        }
-        // The partial restores of earlier releases copy only entries, as any client can.
-        if (!Release.of("0.6.0").predecessors().contains(release)) {
-            assertRejected(release, "restore backups --path /ds --to /ds --data partial", reason);
-        }
+    private void assertNoRestore() throws Exception {
+        String reason = "data format that this release does not support";
+        assertRejected("restore backups --data old", reason);
+        assertFalse(Files.exists(shell.file("old/nokv.format")));
+        assertRejected("restore backups --path /ds --to /ds --data partial", reason);
     }
 
     private Backup newest(String location) {
@@ -215,14 +175,13 @@ final class ReleasedBackupsTest {
     }
 
     /** Runs commands, each followed by a pattern of its output. */
-    private void succeed(Release release, String... commands) throws Exception {
-        ReleasedCommandsTest.run(release, shell.directory(),
-                Stream.of(commands).map(command -> release + " | " + command).toList());
+    private void succeed(String... commands) throws Exception {
+        ReleasedCommandsTest.run(shell.directory(), List.of(commands));
     }
 
-    private void assertRejected(Release release, String command, String reason) throws Exception {
+    private void assertRejected(String command, String reason) throws Exception {
         try (ChildProcess old = new ChildProcess(
-                release.command(ReleasedCommands.words(command)).directory(shell.directory().toFile()),
+                Release.previous().command(ReleasedCommands.words(command)).directory(shell.directory().toFile()),
                 Files.createTempFile(shell.directory(), "log", ""))) {
             assertNotEquals(0, old.await(), command);
             assertContains(reason, old.errors());

@@ -27,8 +27,8 @@ final class ReleasedCommands {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             PrintStream out = new PrintStream(bytes, true, UTF_8);
             int code = CommandLineRun.run(new Terminal(InputStream.nullInputStream(), out, out, false, false),
-                    words(fields[1]).toArray(String[]::new));
-            if (code != 0 || !Pattern.compile(fields[2]).matcher(bytes.toString(UTF_8)).find()) {
+                    words(fields[0]).toArray(String[]::new));
+            if (code != 0 || !Pattern.compile(fields[1]).matcher(bytes.toString(UTF_8)).find()) {
                 System.err.println(line + "\n" + bytes.toString(UTF_8));
                 System.exit(1);
             }

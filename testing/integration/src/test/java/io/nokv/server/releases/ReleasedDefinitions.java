@@ -10,24 +10,20 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The views, defaults, checks and enums that a release can store, with the results that they have in that release. */
-public record ReleasedDefinitions(Release release) {
-    private boolean isAtLeast(String version) {
-        return !Release.of(version).predecessors().contains(release);
-    }
-
-    /** Returns the statements that create the objects. */
+/** The views, defaults, checks and enums that the release of a format can store, with the results that they have there. */
+public record ReleasedDefinitions(int format) {
+    /** Returns the statements that create the objects, in a session with the dialect {@code nokv}. */
     public List<String> statements() {
         List<String> statements = new ArrayList<>(List.of(
                 "CREATE VIEW of_dialect AS SELECT concat('index' LIKE '%\\x%', (extract(month FROM DATE '2026-02-01') + 2) / 3) AS v"));
-        if (isAtLeast("0.5.0")) {
+        if (format >= 5) {
             statements.addAll(List.of(
                     "CREATE TABLE picked (n int, d text DEFAULT 5::float8::text CHECK (d NOT LIKE '5\\.0'))",
                     "INSERT INTO picked (n) VALUES (2)",
                     "CREATE VIEW of_table AS SELECT n FROM generate_series(1, 3) g (n) WHERE n IN (SELECT n FROM picked)",
                     "CREATE VIEW of_star AS SELECT * FROM picked"));
         }
-        if (isAtLeast("0.6.0")) {
+        if (format >= 6) {
             statements.addAll(List.of("CREATE TYPE stage AS ENUM ('new', 'done')",
                     "CREATE TABLE staged (k int, s stage DEFAULT 'done')",
                     "INSERT INTO staged VALUES (1, 'new'), (2, 'done')",
@@ -39,22 +35,22 @@ public record ReleasedDefinitions(Release release) {
     /** Changes the objects under the views. Each round, from 1, continues the previous one. */
     public void alter(String url, int round) throws SQLException {
         String previous = round == 1 ? "" : Integer.toString(round - 1);
-        if (isAtLeast("0.5.0")) {
+        if (format >= 5) {
             run(url, List.of("ALTER TABLE picked RENAME n" + previous + " TO n" + round,
                     "ALTER TABLE picked ADD more" + round + " int"));
         }
-        if (isAtLeast("0.6.0")) {
+        if (format >= 6) {
             run(url, List.of("ALTER TYPE stage RENAME VALUE 'new" + previous + "' TO 'new" + round + "'"));
         }
     }
 
     public void verify(String url) throws SQLException {
         assertEquals(List.of("false1"), run(url, List.of("SELECT v FROM of_dialect")));
-        if (isAtLeast("0.5.0")) {
+        if (format >= 5) {
             assertEquals(List.of("2", "2", "5.0"), run(url, List.of("SELECT n FROM of_table",
                     "SELECT max(n) FROM of_star", "INSERT INTO picked DEFAULT VALUES RETURNING d")));
         }
-        if (isAtLeast("0.6.0")) {
+        if (format >= 6) {
             assertEquals(List.of("2", "done"),
                     run(url, List.of("SELECT min(k) FROM of_enum", "INSERT INTO staged (k) VALUES (3) RETURNING s")));
         }

@@ -20,7 +20,8 @@ final class ReleasedDriver implements AutoCloseable {
     /** Starts the process. A statement is cancelled after {@code timeoutSeconds}, unless that is 0. */
     ReleasedDriver(Release release, Path directory, int timeoutSeconds) throws IOException, InterruptedException {
         file = directory.resolve("script");
-        ProcessBuilder builder = release.java(SqlRunner.class, file.toString());
+        ProcessBuilder builder = release.java(SqlRunner.class, file.toString(),
+                ReleasedServer.writeSettings(directory.resolve("embedded.json")).toString());
         builder.command().add(1, "-Dnokv.timeoutSeconds=" + timeoutSeconds);
         Path log = directory.resolve("driver.log");
         ProcessLogs.add(log);

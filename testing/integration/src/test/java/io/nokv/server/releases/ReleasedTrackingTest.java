@@ -2,6 +2,7 @@ package io.nokv.server.releases;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.nokv.base.format.StorageFormat;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.server.cli.UserShell;
 import io.nokv.server.testing.LocalServer;
@@ -17,10 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command of release 0.8.0 and the current one push and merge branches of the same tracked dataset. */
+/** The command of the previous release and the current one push and merge branches of the same tracked dataset. */
 @Tag(Tier.SYSTEM)
 final class ReleasedTrackingTest {
-    private final Release release = Release.of("0.8.0");
+    private final Release release = Release.previous();
     private final Path directory;
     private final UserShell home;
 
@@ -37,7 +38,7 @@ final class ReleasedTrackingTest {
     }
 
     @Test
-    void onACurrentServerBeforeFormat9() throws Exception {
+    void onACurrentServerBeforeTheFinalization() throws Exception {
         Path data;
         try (ReleasedServer creator = new ReleasedServer(release, directory)) {
             data = creator.data();
@@ -45,7 +46,7 @@ final class ReleasedTrackingTest {
         try (LocalServer server = LocalServer.start(data)) {
             assertParentsOfMerge(pushAndMerge(server.grpcAddress()));
             try (NamespaceClient client = server.connect()) {
-                assertEquals(8, client.storageFormat().active());
+                assertEquals(StorageFormat.OLDEST, client.storageFormat().active());
             }
         }
     }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Release 0.8.0 can serve its database again until {@code nokv upgrade} has run, with each kind of store. */
+/** Release 0.9.0 can serve its database again until {@code nokv upgrade} has run, with each kind of store. */
 @Tag(Tier.CLUSTER)
 final class ReversibleUpgradeTest {
     private final Path directory;
@@ -56,7 +56,7 @@ final class ReversibleUpgradeTest {
             unblock(obstacle);
             Files.writeString(obstacle, "nokv");
             servers.restartAll(ClassArchive.nokv());
-            assertFormat(8);
+            assertFormat(9);
             finish();
         }
     }
@@ -72,19 +72,19 @@ final class ReversibleUpgradeTest {
             servers.add(ClassArchive.nokv(), "\"cluster\": {\"address\": \"127.0.0.1:%d\", \"join\": [\"%s\"]}"
                     .formatted(ports.get(3), founders.getFirst()));
             servers.awaitReady();
-            assertMarks("nokv 8 node");
+            assertMarks("nokv 9 node");
 
             // All nodes are killed when some directories have the new mark, and the root has no decision.
             Path obstacle = blockMark(3);
-            assertContains("node 4 has not stored format 9", nokv("upgrade").expect(1).err());
-            assertEquals("nokv 9 node", servers.mark(0));
+            assertContains("node 4 has not stored format 10", nokv("upgrade").expect(1).err());
+            assertEquals("nokv 10 node", servers.mark(0));
             assertContains("pending", nokv("status").expect(0).out());
             servers.kill();
             unblock(obstacle);
             servers.restartAll(ClassArchive.nokv());
-            Await.until("the cluster to complete the upgrade", () -> servers.mark(3).equals("nokv 9 node"));
+            Await.until("the cluster to complete the upgrade", () -> servers.mark(3).equals("nokv 10 node"));
             finish();
-            assertMarks("nokv 9 node");
+            assertMarks("nokv 10 node");
         }
     }
 
@@ -115,16 +115,16 @@ final class ReversibleUpgradeTest {
             }
             servers.restartAll(ClassArchive.nokv());
             finish();
-            // An active server of 0.8.0 joins with this statement, possibly after it has checked the format.
+            // An active server of 0.9.0 joins with this statement, possibly after it has checked the format.
             assertEquals("23514", assertThrows(SQLException.class, () -> postgres.execute(address.database(),
-                    "INSERT INTO nokv.servers VALUES ('old', 9, '', '', now(), 0, 0, 0, 8)")).getSQLState());
+                    "INSERT INTO nokv.servers VALUES ('old', 9, '', '', now(), 0, 0, 0, 9)")).getSQLState());
         }
     }
 
     private void goBackAndUpgradeAgain() throws Exception {
         servers.awaitReady();
         jobs.run(servers.get(0));
-        assertContains("the server runs release 0.8.0", nokv("upgrade").expect(0).err());
+        assertContains("the server runs release 0.9.0", nokv("upgrade").expect(0).err());
         for (int server = 0; server < servers.size(); server++) {
             if (server > 0) {
                 assertContains("cannot finalize the upgrade", nokv("upgrade").expect(1).err());
@@ -133,8 +133,8 @@ final class ReversibleUpgradeTest {
             servers.awaitReady();
         }
         jobs.run(servers.get(0));
-        assertFormat(8);
-        ChildProcess.run(previous.command("restore", backUpAndRestore(8).toString(), "--data",
+        assertFormat(9);
+        ChildProcess.run(previous.command("restore", backUpAndRestore(9).toString(), "--data",
                 directory.resolve("restored-by-previous").toString()));
 
         servers.restartAll(previous);
@@ -146,24 +146,24 @@ final class ReversibleUpgradeTest {
     }
 
     private void finish() throws Exception {
-        assertContains("has format 9", nokv("upgrade").expect(0).out());
+        assertContains("has format 10", nokv("upgrade").expect(0).out());
         assertContains("nothing to finalize", nokv("upgrade").expect(0).out());
-        assertFormat(9);
+        assertFormat(10);
         jobs.run(servers.get(0));
-        backUpAndRestore(9);
+        backUpAndRestore(10);
         servers.kill();
         ChildProcess rejected = servers.replace(0, previous);
         assertNotEquals(0, rejected.await());
-        assertTrue(rejected.errors().matches("(?s).*(does not support: nokv 9|has format 9).*"), rejected::errors);
+        assertTrue(rejected.errors().matches("(?s).*(does not support: nokv 10|has format 10).*"), rejected::errors);
     }
 
     private void assertFormat(int format) {
         for (int server = 0; server < servers.size(); server++) {
             String status = ThreeJobs.nokv(servers.get(server), "status").expect(0).out();
             assertContains("format:        " + format, status);
-            assertEquals(format == 8, status.contains("pending; nokv upgrade"), status);
+            assertEquals(format == 9, status.contains("pending; nokv upgrade"), status);
         }
-        String finding = (format == 8 ? "warning " : "ok      ") + " format: the database has format " + format;
+        String finding = (format == 9 ? "warning " : "ok      ") + " format: the database has format " + format;
         assertContains(finding, CapturedRun.of("doctor", "--config", servers.config(0).toString()).out());
         assertContains(finding, CapturedRun.of("doctor", "--data", directory.resolve("none").toString(), "--http",
                 servers.get(0).address("http")).out());

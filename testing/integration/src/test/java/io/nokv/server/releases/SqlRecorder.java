@@ -37,14 +37,9 @@ final class SqlRecorder {
         this.directory = directory;
     }
 
-    /** Returns the lines of the record. Omits the statements that the record of an earlier release covers. */
+    /** Returns the lines of the record. */
     static List<String> record(Release release, Path directory) throws IOException, InterruptedException {
         SqlRecorder recorder = new SqlRecorder(release, directory);
-        for (Release earlier : release.predecessors()) {
-            for (SqlScript script : SqlScript.parse(Release.lines(earlier.record(FILE)))) {
-                script.steps().forEach(step -> recorder.recorded.add(key(script, step)));
-            }
-        }
         List<String> lines = new ArrayList<>();
         try (ReleasedDriver driver = new ReleasedDriver(release, directory, TIMEOUT_SECONDS)) {
             for (SqlScript script : StatementSources.of(release)) {

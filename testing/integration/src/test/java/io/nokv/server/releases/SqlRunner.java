@@ -1,5 +1,6 @@
 package io.nokv.server.releases;
 
+import io.nokv.server.config.ConfigFile;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.SharedDatabases;
 import java.io.BufferedReader;
@@ -25,26 +26,33 @@ final class SqlRunner {
     static final String EMBEDDED = "embedded";
     static final String DONE = "done";
     private static final Pattern PARAMETER = Pattern.compile("[ (,=]\\?(?! ?'|[|&])");
-    private static final Pattern SETTING = Pattern.compile("(?i)^(SET|RESET)\\b|set_config");
     private static final AtomicInteger DATABASES = new AtomicInteger();
 
     private SqlRunner() {}
 
-    /** Reads URLs from the standard input. For each, runs the script in the file {@code arguments[0]}, and writes the results into it. */
+    /**
+     * Reads URLs from the standard input. For each, runs the script in the file {@code arguments[0]}, and writes the
+     * results into it. The file {@code arguments[1]} configures the embedded databases.
+     */
     public static void main(String[] arguments) throws IOException, SQLException {
         Path file = Path.of(arguments[0]);
+        DatabaseOptions options = DatabaseOptions.of(ConfigFile.find(Path.of(arguments[1]), file.getParent()));
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String url = in.readLine(); url != null; url = in.readLine()) {
-            Files.write(file, run(url, SqlScript.parse(Files.readAllLines(file)).getFirst()).lines());
+            Files.write(file, run(url, SqlScript.parse(Files.readAllLines(file)).getFirst(), options).lines());
             System.out.println(DONE);
         }
     }
 
     /** Returns the script with the results of the database at {@code url}. The result of an error includes its message. */
     static SqlScript run(String url, SqlScript script) throws SQLException {
+        return run(url, script, DatabaseOptions.defaults());
+    }
+
+    private static SqlScript run(String url, SqlScript script, DatabaseOptions options) throws SQLException {
         if (url.equals(EMBEDDED)) {
             String name = "corpus" + DATABASES.incrementAndGet();
-            try (SharedDatabases.Lease lease = SharedDatabases.inMemory(name, DatabaseOptions.defaults())) {
+            try (SharedDatabases.Lease lease = SharedDatabases.inMemory(name, options)) {
                 SampleTree.plant(lease.database().namespace());
                 return run("jdbc:nokv:mem:" + name + ";mount=" + SampleTree.MOUNT, script);
             }
@@ -52,13 +60,6 @@ final class SqlRunner {
         List<SqlScript.Step> steps = new ArrayList<>();
         try (Connection shared = connect(url, script.mode())) {
             for (SqlScript.Step step : script.steps()) {
-                if (script.mode() == SqlScript.Mode.POSTGRES && SETTING.matcher(step.sql()).find()) {
-                    // Release 0.2.0 does not roll back settings.
-                    try (Connection own = connect(url, script.mode())) {
-                        steps.add(new SqlScript.Step(step.sql(), answer(own, step.sql())));
-                    }
-                    continue;
-                }
                 steps.add(new SqlScript.Step(step.sql(), answer(shared, step.sql())));
                 if (script.mode() != SqlScript.Mode.SESSION) {
                     shared.rollback();
@@ -74,6 +75,7 @@ final class SqlRunner {
             properties.setProperty("user", "nokv");
         } else {
             properties.setProperty("timeZone", "UTC");
+            properties.setProperty("compatibility", "postgresql");
         }
         Connection connection = DriverManager.getConnection(url, properties);
         if (mode == SqlScript.Mode.POSTGRES) {

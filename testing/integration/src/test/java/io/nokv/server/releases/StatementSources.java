@@ -67,8 +67,7 @@ final class StatementSources {
                     || source.contains("jdbc:postgresql");
             literals(source).forEach(sql -> sources.add("tests", postgres, sql));
         }
-        return sources.scripts.values().stream()
-                .filter(script -> script.mode() != Mode.POSTGRES || ReleasedServer.hasPostgresPort(release)).toList();
+        return List.copyOf(sources.scripts.values());
     }
 
     private void addScript(String name, String text) {

@@ -11,6 +11,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.server.Programs;
 import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.database.DataDirectoryRecipe;
 import io.nokv.server.process.ClassArchive;
 import io.nokv.testing.Await;
 import io.nokv.testing.ChildProcess;
@@ -36,11 +37,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster before the upgrade window cannot be upgraded node by node. It is migrated once all its members have stopped or are declared lost. */
+/**
+ * A cluster before the upgrade window cannot be upgraded node by node. It is migrated once all its members have stopped
+ * or are declared lost. Here release 0.9.0 runs a recorded cluster of format 8, whose upgrade is not finalized.
+ */
 @Tag(Tier.CLUSTER)
 final class StoppedClusterUpgradeTest {
-    private static final String BOTH_WAYS = "either run release 0.8.0 on every node and finalize that upgrade with nokv upgrade,"
-            + " or stop all nodes and then start each with release 0.9.0";
+    private static final String BOTH_WAYS = "either run release 0.9.0 on every node and finalize that upgrade with nokv upgrade,"
+            + " or stop all nodes and then start each with release 0.10.0";
     private static final String REJECTED = "runs an earlier release or format than this cluster, and is rejected";
 
     private final Path directory;
@@ -53,12 +57,14 @@ final class StoppedClusterUpgradeTest {
     StoppedClusterUpgradeTest(@TempDir Path directory) throws IOException, InterruptedException {
         this.directory = directory;
         this.servers = new UpgradedServers(directory);
-        this.earlier = UpgradedServers.commandOf(Release.of("0.7.0"));
+        this.earlier = UpgradedServers.previous();
     }
 
     @BeforeEach
     void startTheEarlierCluster() throws IOException {
+        DataDirectoryRecipe.unpack("nokv-8-cluster", directory);
         for (int id = 1; id <= founders.size(); id++) {
+            Files.move(directory.resolve("n" + id), servers.data(id - 1));
             servers.add(earlier, "\"cluster\": {" + ServerConfigs.founder(id, founders) + "}");
         }
         servers.awaitReady();
@@ -101,22 +107,20 @@ final class StoppedClusterUpgradeTest {
 
             servers.replace(2, current);
             servers.replace(0, current);
-            Await.until("the first mark", () -> marks().contains("nokv 8 node"));
+            Await.until("the first mark", () -> marks().contains("nokv 9 node"));
             servers.restartAll(current);
-            assertEquals(Collections.nCopies(3, "nokv 8 node"), marks());
+            assertEquals(Collections.nCopies(3, "nokv 9 node"), marks());
             assertCannotWrite(gateway);
         }
-        create(1, "second");
-        assertMounts("first", "second");
+        create(1, "later");
+        assertMounts("first", "later");
         assertContains("can be restarted one at a time", cluster("upgrade", "--check").expect(0).out());
         assertContains("is not waiting", cluster("upgrade", "--lost", "3").expect(1).err());
     }
 
-    /** Release 0.8.0 is outside the window until its own upgrade is finalized. */
     @Test
     void aPartitionedNodeIsDeclaredLostAndRejectedWhenItReturns() throws Exception {
-        servers.restartAll(UpgradedServers.previous());
-        assertContains("which has format 7; " + BOTH_WAYS, cluster("upgrade", "--check").expect(1).err());
+        assertContains("which has format 8; " + BOTH_WAYS, cluster("upgrade", "--check").expect(1).err());
         ChildProcess partitioned = servers.get(2);
         partitioned.signal("STOP");
         servers.get(0).kill();
@@ -127,24 +131,24 @@ final class StoppedClusterUpgradeTest {
         servers.replace(1, current);
         awaitWaiting(0, "[3]");
         Await.until("the declaration", () -> cluster("upgrade", "--lost", "3").code() == 0);
-        create(1, "second");
+        create(1, "later");
 
         partitioned.signal("CONT");
         servers.get(0).awaitLogged(REJECTED);
         assertCannotWrite(partitioned);
         create(0, "third");
         partitioned.kill();
-        assertEquals(List.of("nokv 9 node", "nokv 9 node", "nokv 7 node"), marks());
-        assertFalse(storedMounts(2).contains("second"));
-        ChildProcess returned = servers.replace(2, UpgradedServers.previous());
+        assertEquals(List.of("nokv 10 node", "nokv 10 node", "nokv 8 node"), marks());
+        assertFalse(storedMounts(2).contains("later"));
+        ChildProcess returned = servers.replace(2, earlier);
         assertNotEquals(0, returned.await());
         assertContains("runs an earlier release than the cluster", returned.errors());
-        assertEquals("nokv 7 node", servers.mark(2));
+        assertEquals("nokv 8 node", servers.mark(2));
 
         servers.replace(2, current);
         servers.awaitReady();
-        assertEquals(Collections.nCopies(3, "nokv 9 node"), marks());
-        assertMounts("first", "second", "third");
+        assertEquals(Collections.nCopies(3, "nokv 10 node"), marks());
+        assertMounts("first", "later", "third");
     }
 
     @Test
@@ -156,19 +160,19 @@ final class StoppedClusterUpgradeTest {
         servers.get(0).kill();
         servers.replace(1, earlier);
         servers.replace(2, earlier);
-        create(1, "second");
+        create(1, "later");
 
         ChildProcess migrated = servers.replace(0, current);
         migrated.awaitLogged(REJECTED);
         assertCannotWrite(migrated);
         create(2, "third");
         migrated.kill();
-        assertEquals(List.of("nokv 9 node", "nokv 7 node", "nokv 7 node"), marks());
-        assertFalse(storedMounts(0).contains("second"));
+        assertEquals(List.of("nokv 10 node", "nokv 8 node", "nokv 8 node"), marks());
+        assertFalse(storedMounts(0).contains("later"));
 
         servers.restartAll(current);
-        assertEquals(Collections.nCopies(3, "nokv 9 node"), marks());
-        assertMounts("first", "second", "third");
+        assertEquals(Collections.nCopies(3, "nokv 10 node"), marks());
+        assertMounts("first", "later", "third");
     }
 
     @Test
@@ -190,8 +194,8 @@ final class StoppedClusterUpgradeTest {
             for (int server = 0; server < servers.size(); server++) {
                 servers.replace(server, current);
             }
-            create(0, "second");
-            assertEquals("nokv 8 node", servers.mark(2));
+            create(0, "later");
+            assertEquals("nokv 9 node", servers.mark(2));
         } finally {
             servers.kill();
             Programs.run(Map.of(), "umount", disk.toString());
@@ -232,7 +236,7 @@ final class StoppedClusterUpgradeTest {
     }
 
     private void awaitWaiting(int server, String nodes) {
-        servers.get(server).awaitLogged("is waiting for nodes " + nodes + " to start with release 0.9.0");
+        servers.get(server).awaitLogged("is waiting for nodes " + nodes + " to start with release 0.10.0");
     }
 
     private CapturedRun cluster(String... arguments) {

@@ -5,9 +5,10 @@ import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -15,7 +16,7 @@ import java.util.regex.Pattern;
 final class Transcript {
     /** The components of records that differ between two databases. */
     private static final Pattern VARIABLE = Pattern
-            .compile(".*([vV]ersion|Ns|Millis)|cursor|mount|id|session|token|blob|era");
+            .compile(".*([vV]ersion|Ns|Millis)|cursor|mount|id|session|token|blob|blobStore|era");
     private static final Set<String> MOUNT_NAMES = Set.of("pipelined", "unary", "pipelined-gone", "unary-gone");
 
     private final List<String> lines = new ArrayList<>();
@@ -61,15 +62,20 @@ final class Transcript {
         }
     }
 
-    /** Returns the recorded values that {@code actual} lacks. A later release may return further values. */
-    static List<String> missing(List<String> recorded, List<String> actual) {
+    /**
+     * Returns the recorded values that {@code actual} lacks, each after the name of its call, with the actual line. A
+     * later release may return further values.
+     */
+    static Map<String, String> missing(List<String> recorded, List<String> actual) {
         // Allowed: released-additions
-        List<String> missing = new ArrayList<>();
+        Map<String, String> missing = new LinkedHashMap<>();
         for (int i = 0; i < recorded.size(); i++) {
-            Set<String> words = new TreeSet<>(List.of(recorded.get(i).split(" ", -1)));
-            List.of(actual.get(i).split(" ", -1)).forEach(words::remove);
-            if (!words.isEmpty()) {
-                missing.add(words + " in " + actual.get(i));
+            List<String> words = List.of(recorded.get(i).split(" ", -1));
+            List<String> found = List.of(actual.get(i).split(" ", -1));
+            for (String word : words) {
+                if (!found.contains(word)) {
+                    missing.put(words.getFirst() + " " + word, actual.get(i));
+                }
             }
         }
         return missing;

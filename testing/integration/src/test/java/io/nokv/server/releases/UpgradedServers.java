@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The server processes of one database. Each can run an earlier release or the current one. */
+/** The server processes of one database. Each can run the previous release or the current one. */
 final class UpgradedServers implements AutoCloseable {
     private final Path directory;
     private final List<ChildProcess> processes = new ArrayList<>();
@@ -23,11 +23,7 @@ final class UpgradedServers implements AutoCloseable {
 
     /** Returns the command of the previous release. */
     static Jvm previous() throws IOException, InterruptedException {
-        return commandOf(Release.previous());
-    }
-
-    static Jvm commandOf(Release release) throws IOException, InterruptedException {
-        return OtherVersion.in(release.tree().toString()).nokv();
+        return OtherVersion.in(Release.previous().tree().toString()).nokv();
     }
 
     /** Starts another server with further members of its configuration. Does not wait until it is ready. */

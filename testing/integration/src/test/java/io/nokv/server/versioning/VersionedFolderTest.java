@@ -4,19 +4,23 @@ import static io.nokv.server.cli.UserShell.assertContains;
 import static io.nokv.server.versioning.Folders.large;
 import static io.nokv.server.versioning.Folders.read;
 import static io.nokv.server.versioning.Folders.write;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.cli.UserShell;
-import io.nokv.server.releases.Release;
+import io.nokv.server.database.DataDirectoryRecipe;
 import io.nokv.server.testing.LocalServer;
-import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -27,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A folder that finds its own database and version, beside Git, data loaders and release 0.6.0. */
+/** A folder that finds its own database and version, beside Git, data loaders and the states of release 0.6.0. */
 @Tag(Tier.SYSTEM)
 class VersionedFolderTest {
     @TempDir
@@ -189,34 +193,39 @@ class VersionedFolderTest {
         }
     }
 
+    /** For the fixture, release 0.6.0 ran {@code push images /ds --label v1} and {@code pull /ds plain --state state}. */
     @Test
-    void bothReleasesWorkOnAConvertedFolder() throws Exception {
-        UserShell project = home.cd("../project");
-        project.ok("init");
-        try (LocalServer server = LocalServer.start(project.file("nokv-data"))) {
+    void theStatesOfRelease6AreConverted() throws Exception {
+        UserShell old = home.cd("../old/home");
+        DataDirectoryRecipe.unpack("folder-6", top.resolve("old"));
+        adoptState(old.file("images/.nokv"), old.file("images"));
+        adoptState(old.file("state"), old.file("plain"));
+        try (LocalServer server = LocalServer.start(top.resolve("old/data"))) {
             String address = " --addr " + server.grpcAddress();
-            released("push images /ds --label v1" + address);
-            Git.run(home.directory(),
+            Git.run(old.directory(),
                     "init -q; add images/.nokv; commit -q -m v1; clone -q . ../clone; rm -q -r --cached images");
-            assertContains("4 created", home.ok("pull /ds ../clone/images" + address).out());
-            Files.delete(images.file("dog/1.jpg"));
-            assertContains("1 removed", home.ok("push images /ds --label v2" + address).out());
-            assertEquals(List.of("cat", "dog"), names(images.directory(), Files::isDirectory));
+            assertContains("4 created", old.ok("pull /ds ../clone/images" + address).out());
+            Files.delete(old.file("images/dog/1.jpg"));
+            assertContains("1 removed", old.ok("push images /ds --label v2" + address).out());
+            assertEquals(List.of("cat", "dog"), names(old.file("images"), Files::isDirectory));
 
-            assertContains("0 created, 0 changed, 0 removed", released("pull /ds images --force" + address));
-            write(images.directory(), "cat/1.jpg", "second");
-            assertContains("0 created, 1 changed, 0 removed", released("push images /ds --label v3" + address));
-            write(images.directory(), "cat/1.jpg", "third");
-            assertContains("0 created, 1 changed, 0 removed", images.ok("push --label v4 --accept").out());
-
-            String separate = " --state " + home.file("state") + address;
-            released("pull /ds plain" + separate);
-            Files.delete(home.file("plain/cat/1.jpg"));
-            assertContains("1 removed", home.ok("push plain /ds --label v5" + separate).out());
+            Files.delete(old.file("plain/cat/1.jpg"));
+            assertContains("1 removed", old.ok("push plain /ds --label v3 --state state" + address).out());
         }
     }
 
-    private String released(String line) throws Exception {
-        return ChildProcess.run(home.prepare(Release.of("0.6.0").command(List.of(line.split(" ", -1)))));
+    /** Gives the recorded state the stamps of the unpacked files, as if release 0.6.0 had written it in this folder. */
+    private static void adoptState(Path states, Path folder) throws IOException {
+        Path file = states.resolve(names(states, path -> path.toString().contains("base-")).getFirst());
+        String state = Files.readString(file, ISO_8859_1);
+        for (String name : List.of("cat/1.jpg", "dog/1.jpg")) {
+            Map<String, Object> found = Files.readAttributes(folder.resolve(name), "unix:ino,size,lastModifiedTime,ctime");
+            String stamp = "%s %s %d %d %s".formatted(found.get("ino"), found.get("size"),
+                    ((FileTime) found.get("lastModifiedTime")).to(NANOSECONDS),
+                    ((FileTime) found.get("ctime")).to(NANOSECONDS), name);
+            state = state.replaceFirst("(?s)\0.\\d+ \\d+ \\d+ \\d+ " + name, "\0" + (char) stamp.length() + stamp);
+        }
+        Files.writeString(file, state, ISO_8859_1);
+        Files.setPosixFilePermissions(states, PosixFilePermissions.fromString("rwx------"));
     }
 }

@@ -13,6 +13,7 @@ import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.kv.LocalKv;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.lsm.vfs.MemVfs;
+import io.nokv.server.releases.AllowedDifferences;
 import io.nokv.server.releases.Differences;
 import io.nokv.server.releases.Release;
 import io.nokv.server.releases.SampleTree;
@@ -35,14 +36,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The SQL scripts of the previous release, unchanged from its commit, have their written results.
- * Those of the engine run in a project's configuration, and also without PostgreSQL mode and inline files.
- */
+/** The SQL scripts of the previous release, unchanged from its commit, have their written results. */
 @Tag(Tier.SYSTEM)
 final class ReleasedScriptsTest {
     private static final String DRIVER_SCRIPT = "testing/integration/src/test/resources/ways/same.iq";
-    private static final String EARLIER = "# earlier: ";
     private static final Pattern VERSION = Pattern
             .compile("\\b" + (ManualClock.START_MILLIS << 18) / 100_000_000 + "\\d{8}\\b");
 
@@ -51,24 +48,21 @@ final class ReleasedScriptsTest {
     /** These scripts need a clock that stands still, so they run without a socket. {@code ReleasedClientsTest} sends their statements to a server. */
     @Test
     void theScriptsOfTheEngine() throws Exception {
-        Differences differences = new Differences(Differences.Kind.SCRIPT);
+        Differences differences = new Differences(AllowedDifferences.Kind.SCRIPT);
         List<String> files = release.files("nokv-sql/.*\\.iq");
         assertFalse(files.isEmpty());
         for (String file : files) {
-            runScript(file, true, differences);
-            runScript(file, false, differences);
+            runScript(file, differences);
         }
         differences.assertExact();
     }
 
-    private void runScript(String file, boolean asProject, Differences differences) throws Exception {
+    private void runScript(String file, Differences differences) throws Exception {
         try (NamespaceUnderTest fs = TestStore.KV.namespace()) {
-            if (asProject) {
-                MountStorage storage = MountStorage.NONE.withInlineBytes(Content.MAX_INLINE_BYTES);
-                fs.namespace().enablePostgresMode();
-                fs.namespace().setMountDefaults(new MountDefaultsRecord(storage));
-                fs.namespace().contents().setStorage(NamespaceUnderTest.MOUNT, storage);
-            }
+            MountStorage storage = MountStorage.NONE.withInlineBytes(Content.MAX_INLINE_BYTES);
+            fs.namespace().enablePostgresMode();
+            fs.namespace().setMountDefaults(new MountDefaultsRecord(storage));
+            fs.namespace().contents().setStorage(NamespaceUnderTest.MOUNT, storage);
             try (NokvSqlEngine engine = NokvSqlEngine.open(fs.namespace(),
                     new Ports(fs.ports.clock(), fs.ports.entropy(), fs.ports.scheduler(), new MemVfs()));
                     SqlSession session = engine
@@ -78,9 +72,7 @@ final class ReleasedScriptsTest {
                 for (int i = 0; i < parts.size(); i++) {
                     Script.Part part = parts.get(i);
                     if (part.isStatement()) {
-                        differences.compare(release, asProject ? file : file + ", without PostgreSQL mode", part.sql(),
-                                asProject ? part.answer() : earlierResult(parts, i),
-                                execute(session, part.text(), i + 1L));
+                        differences.compare(file, part.sql(), part.answer(), execute(session, part.text(), i + 1L));
                     }
                 }
             }
@@ -90,7 +82,7 @@ final class ReleasedScriptsTest {
     @Test
     @Tag(Tier.CLUSTER)
     void theScriptOfTheDrivers(@TempDir Path directory) throws Exception {
-        Differences differences = new Differences(Differences.Kind.DRIVER);
+        Differences differences = new Differences(AllowedDifferences.Kind.DRIVER);
         LocalServer server = LocalServer.start(directory.resolve("data"));
         LocalKv kv = ((KvTxnRunner) server.database().store()).kv();
         // The script reads version 5, which the first round of garbage collection would discard, whatever the retention period is.
@@ -101,18 +93,10 @@ final class ReleasedScriptsTest {
             kv.advanceSafePoint();
             Answers answers = new Answers(Way.OURS, connection, 0);
             for (Script.Part part : Script.parse(release.source(DRIVER_SCRIPT)).statements()) {
-                differences.compare(release, DRIVER_SCRIPT, part.sql(), part.answer(), answers.of(part.sql()));
+                differences.compare(DRIVER_SCRIPT, part.sql(), part.answer(), answers.of(part.sql()));
             }
         }
         differences.assertExact();
-    }
-
-    /** Returns a statement's result in the earlier configuration. Comments list that result if it differs. */
-    private static String earlierResult(List<Script.Part> parts, int statement) {
-        String listed = parts.stream().skip(statement + 1L).map(Script.Part::text)
-                .takeWhile(line -> line.startsWith(EARLIER)).map(line -> line.substring(EARLIER.length()))
-                .collect(Collectors.joining());
-        return listed.isEmpty() ? parts.get(statement).answer() : listed.equals("no rows\n") ? "" : listed;
     }
 
     /** Returns the result of a statement in the notation of the scripts. */

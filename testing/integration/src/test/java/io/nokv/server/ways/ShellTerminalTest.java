@@ -1,20 +1,17 @@
 package io.nokv.server.ways;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.txn.ManualClock;
-import io.nokv.server.releases.Release;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.sql.avatica.MetaOptions;
 import io.nokv.sql.http.AvaticaEndpoint;
 import io.nokv.sql.http.EndpointOptions;
 import io.nokv.sqlline.Shell;
 import io.nokv.testing.Await;
-import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Tier;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,7 +24,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
@@ -149,37 +145,6 @@ final class ShellTerminalTest {
             assertShows("its open transaction was rolled back", shell.exit());
             assertShows("ROLLBACK;", shell.history());
             assertFalse(shell.history().contains("hunter2"));
-        }
-    }
-
-    @Test
-    void aReleasedServerIsAsSafe() throws Exception {
-        Path config = Files.writeString(directory.resolve("released.json"),
-                """
-                        {"grpc": {"port": 0}, "jdbc": {"port": 0}, "http": {"port": 0}, "postgres": {"port": 0, "mode": true}}""");
-        try (ChildProcess released = new ChildProcess(
-                Release.of("0.7.0").command(List.of("server", "--config",
-                        config.toString(), "--data", directory.resolve("released").toString())),
-                directory.resolve("log"))) {
-            url = "jdbc:nokv://" + released.address("jdbc") + "/default";
-            try (ShellTerminal shell = new ShellTerminal(directory, url)) {
-                checkFailedTransactions(shell);
-                assertShows("| 2026-02-28 23:00:00.0+00 |", shell.type(MARCH));
-                assertShows("| id | integer | not null |", shell.type("\\d cold"));
-                assertShows("| mtime |", shell.type("SELECT mtime FROM dentr\t, inodes WHERE link_c\t = 9;"));
-            }
-            assertEquals("08004", assertThrows(SQLException.class,
-                    () -> DriverManager.getConnection(url + "?compatibility=postgresql")).getSQLState());
-            try (Connection connection = DriverManager.getConnection(url);
-                    Statement statement = connection.createStatement()) {
-                assertEquals("42601",
-                        assertThrows(SQLException.class, () -> statement.execute("SELECT 1; SELECT 2")).getSQLState());
-                statement.execute("CREATE TABLE numbered (id serial)");
-                PreparedStatement insert = connection.prepareStatement("INSERT INTO numbered DEFAULT VALUES",
-                        Statement.RETURN_GENERATED_KEYS);
-                insert.addBatch();
-                assertArrayEquals(new int[]{1}, insert.executeBatch());
-            }
         }
     }
 

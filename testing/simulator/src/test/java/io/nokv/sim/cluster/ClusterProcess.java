@@ -1,7 +1,6 @@
 package io.nokv.sim.cluster;
 
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatGate;
 import io.nokv.base.port.AdmissionQueue;
 import io.nokv.cluster.recovery.ReplicaSync;
 import io.nokv.cluster.region.NodeRegions;
@@ -236,11 +235,6 @@ class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
             sqlFragments = NokvSqlEngine.open(namespace, node.ports()).fragmentRunner();
         }
         return sqlFragments == null ? null : cluster.fragmentWrapper().apply(sqlFragments).run(view, request, stopWhen);
-    }
-
-    @Override
-    public String pendingUpgrade(int format) {
-        return format > cluster.activeFormat() ? FormatGate.NOT_FINALIZED : null;
     }
 
     private void openNamespace() {

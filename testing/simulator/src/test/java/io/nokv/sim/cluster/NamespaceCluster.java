@@ -164,8 +164,4 @@ public final class NamespaceCluster {
         cluster.stores().repair();
         awaitAll();
     }
-
-    public void setActiveFormat(int format) {
-        cluster.setActiveFormat(format);
-    }
 }

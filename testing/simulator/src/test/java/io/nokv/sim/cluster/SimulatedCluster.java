@@ -5,7 +5,6 @@ import static io.nokv.sim.store.StoreRulebook.rule;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.StorageFormat;
 import io.nokv.base.port.Promise;
 import io.nokv.control.coordinator.Answer;
 import io.nokv.control.coordinator.Coordinator;
@@ -110,7 +109,6 @@ class SimulatedCluster {
     private final TreeSet<Long> admitted = new TreeSet<>(FOUNDERS);
     private final TreeSet<Timestamp> snapshots = new TreeSet<>();
     private long diskBytes;
-    private int activeFormat = StorageFormat.NEWEST;
     private UnaryOperator<RegionScans.Program> fragmentWrapper;
     private UnaryOperator<TxnRunner> runners = runner -> runner;
     private UnaryOperator<Applier> appliers = applier -> applier;
@@ -193,15 +191,6 @@ class SimulatedCluster {
     /** Makes the nodes that start from now on run the fragments of SQL statements, through {@code wrapper}. They need a column cache with files. */
     void runSqlFragments(UnaryOperator<RegionScans.Program> wrapper) {
         fragmentWrapper = wrapper;
-    }
-
-    int activeFormat() {
-        return activeFormat;
-    }
-
-    /** Makes all nodes behave as if the cluster had a storage format. */
-    void setActiveFormat(int format) {
-        activeFormat = format;
     }
 
     boolean runsSqlFragments() {

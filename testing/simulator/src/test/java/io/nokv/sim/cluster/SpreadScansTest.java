@@ -12,7 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.codec.Bytes;
-import io.nokv.base.format.StorageFormat;
 import io.nokv.base.port.Promise;
 import io.nokv.control.regions.Replicas;
 import io.nokv.fsmeta.api.Entry;
@@ -130,7 +129,7 @@ final class SpreadScansTest {
         }
     }
 
-    /** Format 8 has none of the new calls, so its results come from fetched rows. One directory and one index are divided between regions. */
+    /** The results of declined fragments come from fetched rows. One directory and one index are divided between regions. */
     private void fragmentsReturnTheRowsOfTheFallbackInItsOrder() {
         cluster.run(admin, "CREATE INDEX ON labels (class)");
         long divided = (Long) value(admin, "SELECT INODE_OF('" + TOP + "/p3/run')");
@@ -140,15 +139,13 @@ final class SpreadScansTest {
         for (SqlClient client : List.of(admin, ada, cluster.connect(cluster.gateway(), "bea"))) {
             for (String query : QUERIES) {
                 List<List<List<Object>>> results = new ArrayList<>();
-                cluster.setActiveFormat(StorageFormat.OLDEST);
-                Set<NodeCall> old = Traffic.during(cluster, () -> results.add(cluster.run(client, query))).byKind()
-                        .keySet();
-                cluster.setActiveFormat(StorageFormat.NEWEST);
+                cluster.declineFragments(() -> true);
+                results.add(cluster.run(client, query));
+                cluster.declineFragments(() -> false);
                 Set<NodeCall> now = Traffic.during(cluster, () -> results.add(cluster.run(client, query))).byKind()
                         .keySet();
                 assertFalse(results.getFirst().isEmpty(), query);
                 assertEquals(results.getFirst(), results.getLast(), query);
-                assertFalse(old.contains(NodeCall.FRAGMENTS) || old.contains(NodeCall.POSITIONS), query + ": " + old);
                 assertTrue(now.contains(NodeCall.FRAGMENTS) || query.endsWith("LIMIT 2"), query + ": " + now);
             }
         }

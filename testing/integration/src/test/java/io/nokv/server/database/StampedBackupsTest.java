@@ -1,0 +1,33 @@
+package io.nokv.server.database;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.nokv.server.cli.CapturedRun;
+import io.nokv.testing.Tier;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The backups that state their format only in a stamp are restored. The command of release 0.6.0 took the fixtures from
+ * a single server and a node of release 0.9.0, which had the rows of {@link Format9Recipe}.
+ */
+@Tag(Tier.SYSTEM)
+final class StampedBackupsTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"stamped-9-files", "stamped-9-rows"})
+    void theRestoreDropsTheStamp(String fixture, @TempDir Path directory) throws Exception {
+        Path backup = Files.createDirectory(directory.resolve("backup"));
+        DataDirectoryRecipe.unpack(fixture, backup);
+        CapturedRun.of("backup", backup.toString(), "--verify").expect(0);
+        Path data = directory.resolve("data");
+        CapturedRun.of("restore", backup.toString(), "--data", data.toString()).expect(0);
+        assertEquals(9, DataDirectory.formatOf(data));
+        // The stamp covers the rows of views.
+        assertEquals("120", ReleasedStores.value("jdbc:nokv:file:" + data, "root", "SELECT n FROM frame"));
+        CapturedRun.of("fsck", "--data", data.toString()).expect(0);
+    }
+}
