@@ -1,5 +1,6 @@
 package io.nokv.server.trees;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.MountRestore;
@@ -9,7 +10,6 @@ import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.StoredView;
 import io.nokv.fsmeta.api.TableReader;
 import io.nokv.server.backup.BackupMount;
-import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.DefinitionCodec;
 import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.TableDefinition;
@@ -28,28 +28,26 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The adaptation of a backup's tables and views to the target of a partial restore, so that they keep their meaning. It writes nothing. */
 final class RestoredDefinitions {
-    private static final Pattern REGEX_USE = Pattern.compile("(?i)~|regex|similar|substring");
-    private static final int MILLISECOND_DIGITS = 3;
-
     private final BackupMount source;
     private final RestoreTarget target;
-    private final @Nullable Dialect dialect;
+    /** The dialect of the definitions that have recorded none. */
+    private final Dialect dialect;
+    private final boolean usedRe2;
     private final boolean wasPostgresMode;
     /** The bits of {@link MountRestore.Describe}, or nothing if the target does not report them. */
     private final OptionalLong abilities;
 
-    /** @param dialect for the definitions that have recorded none, or null to leave them so */
+    /** @param dialect for the definitions that have recorded none, or null for the one that their readers had by default */
     RestoredDefinitions(BackupMount source, RestoreTarget target, @Nullable Dialect dialect) {
         this.source = source;
         this.target = target;
-        this.dialect = dialect;
-        this.wasPostgresMode = source.namespace().isPostgresMode();
+        this.wasPostgresMode = source.namespace().isPostgresMode(source.version());
+        this.dialect = Objects.requireNonNullElse(dialect, wasPostgresMode ? Dialect.POSTGRESQL : Dialect.NOKV);
+        this.usedRe2 = source.namespace().usesRe2();
         this.abilities = describe(target);
     }
 
@@ -70,29 +68,26 @@ final class RestoredDefinitions {
         return (abilities.orElse(0) & bit) != 0;
     }
 
-    private boolean mayChangeMode() {
-        return abilities.isEmpty() || targetHas(MountRestore.Describe.POSTGRES_MODE) != wasPostgresMode;
-    }
-
     /** Returns a table as the target must store it. Fails if it would have another meaning there. */
     StoredTable adapted(StoredTable stored) {
-        TableDefinition table = DefinitionCodec.decode(source.name(), stored);
-        checkRegexes("table " + table.name(), Stream.concat(table.fields().stream().map(field -> field.initial()),
-                table.checks().stream().map(TableDefinition.Check::expression)));
-        if (!mayChangeMode() && dialect == null) {
-            return stored;
-        }
-        checkName(table.name());
-        if (table.columns().stream()
-                .anyMatch(column -> column.hasExactTimes() && column.timeDigits() > MILLISECOND_DIGITS)) {
-            requireSameMode("the times of table " + table.name() + " would lose their microseconds",
-                    "run nokv postgres-mode --enable first");
-        }
-        if (dialect == null) {
-            OpenDialects.in(table).forEach(object -> requireDialect("the " + object));
-            return stored;
-        }
-        return DefinitionCodec.replace(stored, OpenDialects.bound(table, dialect));
+        TableDefinition original = DefinitionCodec.decode(source.name(), stored);
+        requireMigratedTarget();
+        TableDefinition table = OpenDialects.bound(original, dialect);
+        String object = "table " + table.name();
+        List<TableDefinition.Field> fields = table.fields().stream()
+                .map(field -> field.initial() == null || field.dialect() == null
+                        ? field
+                        : field.withDefault(field.initial(), inTarget(field.dialect(), field.initial(), object)))
+                .toList();
+        List<TableDefinition.Check> checks = table.checks().stream()
+                .map(check -> check.dialect() == null
+                        ? check
+                        : new TableDefinition.Check(check.name(), check.expression(), check.columns(),
+                                inTarget(check.dialect(), check.expression(), object)))
+                .toList();
+        return fields.equals(original.fields()) && checks.equals(original.checks())
+                ? stored
+                : DefinitionCodec.replace(stored, table.with(table.columns(), fields, checks));
     }
 
     /** Returns the views as the target must store them. Fails if one would have another meaning there. */
@@ -106,55 +101,32 @@ final class RestoredDefinitions {
     }
 
     private String query(StoredView stored, MountRelations relations) {
-        checkName(stored.name());
+        requireMigratedTarget();
         ViewDefinition view = relations.bind(stored, source.namespace().users());
-        checkRegexes("view " + view.name(), Stream.of(view.query()));
-        if (view.dialect() == null && dialect != null) {
-            view = view.withDialect(dialect);
-        } else if (OpenDialects.has(view)) {
-            requireDialect("view " + view.name());
-        }
-        if (targetHas(MountRestore.Describe.BOUND_VIEWS)) {
-            // The restored tables get new IDs.
-            return ViewCodec.encode(view.withSources(view.sources().stream().map(ViewSource::withoutId).toList()));
-        }
-        ViewDefinition plain = relations.unbound(view);
-        if (view.dialect() != null && OpenDialects.has(plain)) {
-            target.warn("view " + view.name() + " cannot keep its dialect " + view.dialect().label()
-                    + ", which requires a superuser and release 0.7.0 on every server");
-        }
-        return plain.query();
+        Dialect kept = inTarget(Objects.requireNonNullElse(view.dialect(), dialect), view.query(),
+                "view " + view.name());
+        // The restored tables get new IDs.
+        return ViewCodec.encode(
+                view.withDialect(kept).withSources(view.sources().stream().map(ViewSource::withoutId).toList()));
     }
 
-    private void checkRegexes(String object, Stream<String> texts) {
-        if (abilities.isPresent() && texts.filter(Objects::nonNull).anyMatch(REGEX_USE.asPredicate())
-                && targetHas(MountRestore.Describe.RE2) != source.namespace().usesRe2()) {
-            target.warn(object + " may have a regular expression, and the target has other nokv.regex_rules than the"
-                    + " backup; check its results, or restore into a new database");
+    /** Returns the dialect with which a definition keeps its rules for regular expressions in the target. */
+    private Dialect inTarget(Dialect recorded, String text, String object) {
+        Dialect stored = recorded.withRegexRulesOf(usedRe2).storedIn(targetHas(MountRestore.Describe.RE2), text);
+        int format = FormatFeature.OWN_REGEX_RULES.format();
+        if (stored.namesRegexRules() && target.namespace.storageFormat().active() < format) {
+            throw new NamespaceException(Reason.UNSUPPORTED, "nothing was restored, because " + object
+                    + " has other rules for regular expressions than the target, which requires storage format "
+                    + format + "; finalize the target's upgrade with nokv upgrade");
         }
+        return stored;
     }
 
-    private void checkName(String name) {
-        if (wasPostgresMode && Catalog.isShareable(name)) {
-            requireSameMode("the name " + name + " would also be that of a built-in table",
-                    "run nokv postgres-mode --enable first");
-        }
-    }
-
-    private void requireDialect(String object) {
-        requireSameMode(object + " has recorded no dialect and could change its values",
-                "name the dialect of its users with --dialect nokv or --dialect postgresql");
-    }
-
-    private void requireSameMode(String consequence, String remedy) {
-        if (abilities.isEmpty()) {
-            target.warn("if the target is " + (wasPostgresMode ? "not " : "")
-                    + "in PostgreSQL mode, which it does not report, " + consequence);
-        } else if (mayChangeMode()) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "nothing was restored, because only the " + (wasPostgresMode ? "backup" : "target")
-                            + " is in PostgreSQL mode, so " + consequence + "; " + remedy
-                            + ", or restore into a new database");
+    /** Fails for a server of release 0.9.0 without PostgreSQL mode, in which names and times have another meaning. */
+    private void requireMigratedTarget() {
+        if (abilities.isPresent() && !targetHas(MountRestore.Describe.POSTGRES_MODE)) {
+            throw new NamespaceException(Reason.UNSUPPORTED, "nothing was restored, because the target runs without"
+                    + " PostgreSQL mode; upgrade its server to release 0.10.0");
         }
     }
 

@@ -53,10 +53,13 @@ public interface LocalNamespace extends Namespace {
         throw NamespaceException.notImplemented(this, "dropDetached");
     }
 
-    /** Returns whether the database is in PostgreSQL mode. Only SQL interprets the mode. */
+    /** Returns whether the database has the marker of PostgreSQL mode, which its creation or migration writes. */
     default boolean isPostgresMode() {
-        return false;
+        return isPostgresMode(0);
     }
+
+    /** Works like {@link #isPostgresMode()} at a version, or at the latest version for 0. */
+    boolean isPostgresMode(long version);
 
     /**
      * Stores PostgreSQL mode permanently. It needs a superuser. Idempotent.
@@ -67,7 +70,7 @@ public interface LocalNamespace extends Namespace {
         throw NamespaceException.notImplemented(this, "enablePostgresMode");
     }
 
-    /** Returns whether the regular expressions of SQL have the rules of release 0.6.0 in every dialect. */
+    /** Returns whether the stored definitions that name no rules for regular expressions have those of release 0.6.0. */
     default boolean usesRe2() {
         return false;
     }

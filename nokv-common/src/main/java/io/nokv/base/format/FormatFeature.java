@@ -8,6 +8,8 @@ package io.nokv.base.format;
 public enum FormatFeature {
     /** An earlier release would create mounts that share private files, and cannot keep chosen entries shared. */
     PRIVATE_BY_DEFAULT(10, "private files in every mount"),
+    /** An earlier release would take the definition for damaged. */
+    OWN_REGEX_RULES(10, "a view, default or check whose rules for regular expressions differ from the database's"),
     ;
 
     private final int format;

@@ -30,9 +30,9 @@ import java.util.function.LongConsumer;
 /** The calls for mounts, quotas, indexes, authorities and the whole database of a {@link GuardedNamespace}. */
 interface GuardedAdministration extends GuardedCalls {
     @Override
-    default boolean isPostgresMode() {
+    default boolean isPostgresMode(long version) {
         rights().requireUser();
-        return all().isPostgresMode();
+        return all().isPostgresMode(version);
     }
 
     @Override

@@ -57,8 +57,8 @@ interface ExecutorAdministration extends ExecutorCalls {
     }
 
     @Override
-    default boolean isPostgresMode() {
-        return gate().call(() -> parts().viewAt(0).get(Keys.postgresMode()) != null);
+    default boolean isPostgresMode(long version) {
+        return gate().call(() -> parts().viewAt(version).get(Keys.postgresMode()) != null);
     }
 
     @Override

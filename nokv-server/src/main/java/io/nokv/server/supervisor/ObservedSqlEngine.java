@@ -334,16 +334,6 @@ final class ObservedSqlEngine implements SqlEngine {
         }
 
         @Override
-        public boolean usesRe2() {
-            return executor.usesRe2();
-        }
-
-        @Override
-        public boolean isPostgresMode() {
-            return executor.isPostgresMode();
-        }
-
-        @Override
         public boolean hasTemporaryObjects() {
             return executor.hasTemporaryObjects();
         }

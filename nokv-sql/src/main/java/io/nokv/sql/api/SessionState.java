@@ -10,8 +10,6 @@ public interface SessionState {
     enum Isolation {
         /** Each statement reads the latest version. */
         READ_COMMITTED,
-        /** Statements read one version, until one with a locking clause advances it. */
-        DEFAULT,
         /** All statements read one version. */
         REPEATABLE_READ
     }
@@ -19,7 +17,7 @@ public interface SessionState {
     /** Returns the settings by lower-case name. The map is immutable, and may omit a setting that has never been set. */
     Map<String, String> values();
 
-    /** Returns a setting as SHOW prints it. A transaction that has shown REPEATABLE READ as its level keeps its version from then on. */
+    /** Returns a setting as SHOW prints it. */
     String show(String name);
 
     /**
@@ -37,7 +35,7 @@ public interface SessionState {
 
     ZoneId zone();
 
-    /** Returns the value of {@code now()} for a statement that starts at this time. In PostgreSQL mode it is the start of the transaction. */
+    /** Returns the value of {@code now()} for a statement that starts at this time. It is the start of the transaction. */
     long nowMillis(long statementMillis);
 
     boolean readOnly();
@@ -46,7 +44,4 @@ public interface SessionState {
     long lockTimeoutMillis();
 
     Isolation isolation();
-
-    /** Records that the transaction has moved to a later version than its earlier statements read. */
-    void versionAdvanced();
 }

@@ -101,12 +101,6 @@ public interface SqlExecutor extends AutoCloseable {
     /** Returns the settings that ALTER USER has stored for the session's user. */
     Map<String, String> userSettings();
 
-    /** Returns whether the database was in PostgreSQL mode when this executor was opened. */
-    boolean isPostgresMode();
-
-    /** Returns whether regular expressions had the rules of release 0.6.0 when this executor was opened. */
-    boolean usesRe2();
-
     /** Returns whether the database is a replica that rejects all changes. */
     boolean isReplica();
 

@@ -106,7 +106,7 @@ public interface SqlSession extends AutoCloseable {
     /** Sets a limit that no SQL statement can lift. Fails with 25001 once the transaction has run a statement. */
     void setReadOnly(boolean on);
 
-    /** Returns whether the current transaction has read only one version so far, and has not been granted READ COMMITTED. */
+    /** Returns whether the level of the current transaction is REPEATABLE READ. */
     boolean readsOneVersion();
 
     /**

@@ -53,7 +53,7 @@ record JdbcRows(SqlResult result, List<DataType> types, OpenOptions client) impl
                 boolean staysLocal = !client.instants() && types.get(i).id() == Column.Type.LOCAL_TIMESTAMP;
                 Object value = staysLocal ? row[i] : types.get(i).toJdbc(row[i], client.zone());
                 if (!client.instants() && types.get(i).jdbcCarrier().hasTimes()) {
-                    value = TimeValues.limit(types.get(i).jdbcCarrier(), value, false);
+                    value = TimeValues.toMillis(types.get(i).jdbcCarrier(), value);
                 }
                 if (client.instants() && types.get(i).id() == Column.Type.LOCAL_TIMESTAMP
                         && LocalTimes.wall(TimeValues.millis(value), client.zone()) != TimeValues.millis(row[i])) {

@@ -129,12 +129,12 @@ public final class Catalog {
                 .anyMatch(each -> each.yieldsToTables() && each.tableName().equalsIgnoreCase(table));
     }
 
-    /** Returns whether no permanent table or stored view can have this name, even in PostgreSQL mode. */
+    /** Returns whether no permanent table or stored view can have this name. */
     public static boolean isProtected(String table) {
         return FILE_TABLES.stream().anyMatch(table::equalsIgnoreCase) || SystemTable.find(null, table) != null;
     }
 
-    /** Returns whether a built-in table has this name, and a user's relation can have it too in PostgreSQL mode. */
+    /** Returns whether a built-in table has this name, and a user's relation can have it too. */
     public static boolean isShareable(String table) {
         return has(SCHEMA, table) && !isProtected(table);
     }

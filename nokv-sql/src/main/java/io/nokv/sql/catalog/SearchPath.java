@@ -6,23 +6,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The rule that decides between a built-in table and a user's relation of the same name. */
 public enum SearchPath {
-    /** Outside PostgreSQL mode, both are in the schema {@code nokv}. Only a view can hide one of the newer built-in tables. */
+    /**
+     * The rule for the views that an earlier release has stored without PostgreSQL mode and without a binding. Only a view
+     * can hide one of the newer built-in tables.
+     */
     SHARED,
     PUBLIC_FIRST,
     /** The rule inside views, and of a session whose {@code search_path} has {@code nokv} before {@code public}. */
     BUILT_IN_FIRST;
 
-    public static SearchPath of(boolean isPostgresMode, Map<String, String> settings) {
-        if (!isPostgresMode) {
-            return SHARED;
-        }
+    public static SearchPath of(Map<String, String> settings) {
         return SettingRules.names(settings.getOrDefault("search_path", "")).stream().filter(Catalog::isStoredSchema)
                 .findFirst().filter(Catalog.SCHEMA::equalsIgnoreCase).isPresent() ? BUILT_IN_FIRST : PUBLIC_FIRST;
-    }
-
-    /** Returns the rule for the text of a view. It does not depend on the reader, or on relations that are created later. */
-    public SearchPath insideViews() {
-        return this == SHARED ? SHARED : BUILT_IN_FIRST;
     }
 
     /** Returns whether a name means a built-in table even if a user's table has it too. */

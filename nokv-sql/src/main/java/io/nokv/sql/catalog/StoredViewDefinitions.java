@@ -26,11 +26,13 @@ public record StoredViewDefinitions(LocalNamespace namespace, @Nullable Namespac
     }
 
     public @Nullable ViewDefinition find(String name) {
+        StoredView view = findStored(name);
+        return view == null ? null : decode(view);
+    }
+
+    public @Nullable StoredView findStored(String name) {
         try {
-            StoredView view = version == 0
-                    ? store().find(mount, name)
-                    : store().find(mount, name, version);
-            return view == null ? null : withLaterDialect(ViewCodec.decode(view));
+            return version == 0 ? store().find(mount, name) : store().find(mount, name, version);
         } catch (NamespaceException e) {
             // A built-in table is empty in a mount that the user can no longer see, also if a view could hide it.
             if (e.reason() == Reason.MOUNT_NOT_FOUND && Catalog.has(Catalog.SCHEMA, name)) {
@@ -67,8 +69,9 @@ public record StoredViewDefinitions(LocalNamespace namespace, @Nullable Namespac
                 .map(column -> new StoredView.Field(column.label(), column.type().name())).toList(), replace);
     }
 
-    /** Gives a historical definition the dialect to which the same text has been bound since. */
-    private ViewDefinition withLaterDialect(ViewDefinition view) {
+    /** Decodes a view. A historical one gets the dialect to which the same text has been bound since. */
+    public ViewDefinition decode(StoredView stored) {
+        ViewDefinition view = ViewCodec.decode(stored);
         StoredView latest = version == 0 || view.dialect() != null ? null : store().find(mount, view.name());
         ViewDefinition today = latest == null ? view : ViewCodec.decode(latest);
         return today.query().equals(view.query()) && today.columns().equals(view.columns()) ? today : view;

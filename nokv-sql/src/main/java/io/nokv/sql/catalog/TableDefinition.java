@@ -101,7 +101,7 @@ public record TableDefinition(String name, String label, String comment, List<Ta
      * @param initial the text of the default expression; a call of {@code nextval} if the column has a sequence
      * @param missing the value in rows that were stored before the column was added, in PostgreSQL's text form in UTC; null for NULL
      * @param sequence null unless it is a serial or identity column
-     * @param dialect the dialect of {@code initial}; null for that of the writer
+     * @param dialect the dialect of {@code initial}; null for that of sessions
      */
     public record Field(int id, String label, @Nullable String initial, @Nullable String missing, Identity identity,
             @Nullable SequenceDefinition sequence, @Nullable Dialect dialect) {
@@ -148,7 +148,7 @@ public record TableDefinition(String name, String label, String comment, List<Ta
      * @param name as the catalogs show it
      * @param expression its text, with unqualified column names; it may end in a line comment
      * @param columns the positions of the columns that it reads
-    * @param dialect the dialect of its text; null for that of the writer, as before format 6
+    * @param dialect the dialect of its text; null for that of sessions, as before format 6
     */
     public record Check(String name, String expression, List<Integer> columns, @Nullable Dialect dialect) {}
 

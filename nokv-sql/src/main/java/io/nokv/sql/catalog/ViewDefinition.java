@@ -4,7 +4,6 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.type.Dialect;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,10 +51,10 @@ public record ViewDefinition(String name, List<Column> columns, String query, @N
         return new ViewDefinition(name, columns, query, new Binding(bindingOrEmpty().label, dialect(), sources));
     }
 
-    /** Returns the view with a dialect. Its names must be bound already. */
+    /** Returns the view with a dialect. Its names must be bound before it is stored. */
     public ViewDefinition withDialect(Dialect dialect) {
         return new ViewDefinition(name, columns, query,
-                new Binding(Objects.requireNonNull(binding).label, dialect, sources()));
+                new Binding(bindingOrEmpty().label, dialect, sources()));
     }
 
     /** Returns the view under another name. It records the name's case if it has recorded that of the old one. */

@@ -69,7 +69,10 @@ public final class ArrayQuantifier extends SqlFunction implements SelfCompiled {
     }
 
     private ArrayQuantifier(String comparison, boolean all, Dialect dialect) {
-        super(name(comparison, all), SqlKind.OTHER_FUNCTION, null, null, OperandTypes.VARIADIC,
+        // Calcite merges calls with equal names.
+        super(name(comparison, all) + (dialect == Dialect.POSTGRESQL || !comparison.matches(".*(LIKE|~).*")
+                ? ""
+                : " " + dialect.name()), SqlKind.OTHER_FUNCTION, null, null, OperandTypes.VARIADIC,
                 SqlFunctionCategory.SYSTEM);
         this.comparison = comparison;
         this.all = all;
@@ -214,12 +217,12 @@ public final class ArrayQuantifier extends SqlFunction implements SelfCompiled {
     private BiPredicate<String, Frame> pattern(String pattern) {
         if (comparison.endsWith("LIKE")) {
             Like like = Like.of(
-                    dialect == Dialect.NOKV_WITH_LIKE_ESCAPES ? Like.quoteLoneBackslashes(pattern) : pattern,
-                    dialect == Dialect.NOKV ? null : "\\", comparison.endsWith("ILIKE"));
+                    dialect.ofLike() == Dialect.NOKV_WITH_LIKE_ESCAPES ? Like.quoteLoneBackslashes(pattern) : pattern,
+                    dialect.ofLike() == Dialect.NOKV ? null : "\\", comparison.endsWith("ILIKE"));
             return (text, frame) -> like.matches(text, frame::tick);
         }
-        Patterns.Cache cache = new Patterns.Cache(dialect);
-        return (text, frame) -> Patterns.isFound(cache, frame, text, pattern,
+        Patterns.Cache cache = new Patterns.Cache(dialect.base());
+        return (text, frame) -> Patterns.isFound(cache, frame.in(dialect), text, pattern,
                 comparison.endsWith("*") ? "i" : "");
     }
 

@@ -70,7 +70,7 @@ final class TextSplitting {
                     throw SqlState.INVALID_PARAMETER.failure(name + " does not support the flag g"
                             + " (global); remove it");
                 }
-                return body.apply((String) v[0], cache.matches(frame, (String) v[0], (String) v[1], flags(v)),
+                return body.apply((String) v[0], cache.matches(table.matchContext(frame), (String) v[0], (String) v[1], flags(v)),
                         frame);
             });
         }));
@@ -85,7 +85,7 @@ final class TextSplitting {
         return signature(arity, new Computed("regexp_matches", false, (_, operands) -> {
             Patterns.Cache cache = new Patterns.Cache(table.dialect());
             return Computed.strict(operands, (v, frame) -> {
-                Matches matcher = cache.matches(frame, (String) v[0], (String) v[1], flags(v));
+                Matches matcher = cache.matches(table.matchContext(frame), (String) v[0], (String) v[1], flags(v));
                 List<ArrayValue> matches = new ArrayList<>();
                 for (long bytes = 0; (matches.isEmpty() || flags(v).contains("g"))
                         && matcher.find(); frame.tick()) {

@@ -7,6 +7,7 @@ import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.ViewSource;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.TimeValues;
+import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.TypeName;
 import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.parse.syntax.StoredText;
@@ -14,21 +15,26 @@ import io.nokv.sql.type.IntervalModifier;
 import io.nokv.sql.typing.Assignments;
 import io.nokv.sql.typing.Coercions;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** The rules for the types, defaults and checks of columns that depend on PostgreSQL mode. */
+/** The rules for the types, defaults and checks of columns. */
 record ColumnRules(SessionContext context) {
-    /** Applies {@link Constants#withFixedTimes} to a check. */
-    String pinnedCheck(Constants check) {
-        return check.withFixedTimes(context.state().zone(), OptionalLong.of(nowMillis()));
-    }
+    static final Set<Column.Type> TEXTS = Set.of(Column.Type.VARCHAR, Column.Type.TEXT);
 
-    /** Applies {@link Constants#withFixedTimes} to a default. Outside PostgreSQL mode, {@code 'now'} remains the time of each insert. */
-    String pinnedDefault(Constants initial) {
-        return initial.withFixedTimes(context.state().zone(),
-                isPostgresMode() ? OptionalLong.of(nowMillis()) : OptionalLong.empty());
+    /**
+     * Applies {@link Constants#withFixedTimes} to a check or a default.
+     *
+     * @param keepsRelative whether {@code 'now'} remains the time of each write, as in a dumped or copied default of an
+     *     earlier release
+     */
+    String pinned(Constants expression, boolean keepsRelative) {
+        return expression.withFixedTimes(context.state().zone(),
+                keepsRelative ? OptionalLong.empty() : OptionalLong.of(nowMillis()));
     }
 
     private static List<Integer> modifiers(String declared) {
@@ -39,18 +45,9 @@ record ColumnRules(SessionContext context) {
         return context.state().nowMillis(context.engine.ports().clock().wallMillis());
     }
 
-    private boolean isPostgresMode() {
-        return context.rules().isPostgresMode();
-    }
-
-    /** Returns whether a new CHAR(n) column has that type. Otherwise it becomes VARCHAR(n). */
-    boolean keepsChar() {
-        return isPostgresMode();
-    }
-
     /**
      * Returns the {@linkplain TableColumn#hasPackedModifier packed modifier} of an interval, or of a NUMERIC whose scale is negative or exceeds its precision.
-     * Returns nothing for other types, and with a warning if the table cannot apply the modifier.
+     * Returns nothing for other types. Fails with 0A000 if the table cannot apply the modifier.
      */
     OptionalInt roundingModifier(String column, Column.Type id, String declared) {
         if (declared.isEmpty()) {
@@ -63,43 +60,30 @@ record ColumnRules(SessionContext context) {
             IntervalModifier modifier = type.fields() == null
                     ? IntervalModifier.ofDigits(Math.max(-1, numbers.getFirst()))
                     : Assignments.modifierOf(type.fields());
-            if (modifier.isStandard() && id.array() == Column.Type.INTERVAL_ARRAY
-                    && isPostgresMode()) {
+            if (modifier.isStandard() && id.array() == Column.Type.INTERVAL_ARRAY) {
                 return OptionalInt.of(modifier.pack());
             }
-            context.state().warn("column \"" + column
-                    + "\" becomes a plain interval, which is not rounded, and reads a number without a unit as seconds; cast its values to "
-                    + declared);
+            throw SqlState.NOT_SUPPORTED.failure("column \"" + column + "\" cannot have the type " + declared)
+                    .withHint("use the type interval, and cast the values to " + declared);
         } else if (type.name().equals("numeric") && numbers.size() == 2
                 && (numbers.getLast() < 0 || numbers.getLast() > numbers.getFirst())) {
-            if (isPostgresMode()) {
-                return OptionalInt
-                        .of(PostgresType.modifier(Column.Type.DECIMAL, numbers.getFirst(), numbers.getLast()));
-            }
-            context.state().warn("column \"" + column
-                    + "\" becomes a plain numeric, which is not rounded; cast its values to " + declared);
+            return OptionalInt.of(PostgresType.modifier(Column.Type.DECIMAL, numbers.getFirst(), numbers.getLast()));
         }
         return OptionalInt.empty();
     }
 
-    /** Warns that a column of CREATE TABLE AS lacks the length or precision that PostgreSQL would copy. */
-    void warnOfDroppedModifier(String column, String declared) {
-        context.state().warn("column \"" + column + "\" does not keep the limits of " + declared
-                + ", so later values are stored whole; use ALTER COLUMN ... TYPE to set them");
-    }
-
-    /** Returns the sequence for the copy of a serial column. PostgreSQL shares the original's, so in its mode the copy skips the numbers that are used. */
+    /** Returns the sequence for the copy of a serial column. PostgreSQL shares the original's, so the copy skips the numbers that are used. */
     SequenceDefinition copyOfSerial(String column, SequenceDefinition original,
             Supplier<SequenceDefinition.Position> position) {
-        long first = isPostgresMode() ? original.nextOrLast(position.get()) : original.start();
+        long first = original.nextOrLast(position.get());
         context.state().warn("column \"" + column + "\" gets its own sequence, which starts at " + first
                 + " and can repeat the numbers of the original table; call setval after copying later rows");
         return original.restartedAt(first);
     }
 
-    /** Fails with 42804 in PostgreSQL mode if the new types of columns give a constant of a check another meaning. */
+    /** Fails with 42804 if the new types of columns give a constant of a check another meaning. */
     void requireSameMeaning(String check, Constants before, Constants after) {
-        String changed = isPostgresMode() ? before.firstChangedIn(after) : null;
+        String changed = before.firstChangedIn(after);
         if (changed != null) {
             throw SqlState.DATATYPE_MISMATCH.failure(
                     "the new type changes the meaning of '" + changed + "' in check constraint \"" + check + "\"")
@@ -123,7 +107,7 @@ record ColumnRules(SessionContext context) {
         if (type == Column.Type.VARCHAR_ARRAY || type == Column.Type.DECIMAL_ARRAY) {
             return elementModifier(type.element(), declared);
         }
-        if (!type.hasTimes() || !isPostgresMode()) {
+        if (!type.hasTimes()) {
             return scale;
         }
         List<Integer> digits = modifiers(declared);
@@ -136,33 +120,24 @@ record ColumnRules(SessionContext context) {
         if (numbers.isEmpty()) {
             return 0;
         }
-        if (!isPostgresMode()) {
-            context.state().warn("the modifier in " + declared + " is ignored; only PostgreSQL mode enforces it");
-            return 0;
-        }
         int precision = numbers.getFirst();
         int scale = numbers.size() == 1 ? 0 : numbers.get(1);
         return scale < 0 || scale > precision ? 0 : Math.max(0, PostgresType.modifier(element, precision, scale));
     }
 
-    /** Checks ALTER TYPE without USING. A conversion that needs an explicit cast fails with 42804 in PostgreSQL mode, and otherwise causes a warning. */
+    /** Checks ALTER TYPE without USING. A conversion that needs an explicit cast fails with 42804. */
     void checkConversion(TableColumn from, TableColumn to, String declared) {
-        if (Coercions.isAssignable(Coercions.baseOf(from.id()), Coercions.baseOf(to.id()))) {
-            return;
-        }
-        if (isPostgresMode()) {
+        if (!Coercions.isAssignable(Coercions.baseOf(from.id()), Coercions.baseOf(to.id()))) {
             throw SqlState.DATATYPE_MISMATCH
                     .failure("column \"" + from.name() + "\" cannot be cast automatically to type " + declared)
                     .withHint("add USING with an expression that computes the new value");
         }
-        context.state().warn("column \"" + from.name() + "\" is converted to type " + declared
-                + " by an explicit cast, which can change the meaning of its values; add USING to state the conversion");
     }
 
     /** Returns whether a default is a string that ALTER TYPE would give another value, as when {@code '007'} of an integer becomes a text. */
     boolean needsTypedDefault(String initial, TableColumn from, TableColumn to) {
         StoredText text = StoredText.ofExpression(initial);
-        return isPostgresMode() && from.enumType() == null && text.isPlainLiteral() && text.onlyString() != null
+        return from.enumType() == null && text.isPlainLiteral() && text.onlyString() != null
                 && !ViewSource.areAlike(from.id(), to.id())
                 && Coercions.isAssignable(Coercions.baseOf(from.id()), Coercions.baseOf(to.id()));
     }
@@ -171,7 +146,6 @@ record ColumnRules(SessionContext context) {
     static String storedType(String declared, TableColumn column) {
         TypeName written = StatementParser.type(declared);
         if (written.name().equals("interval") && written.fields() == null && written.dimensions() == 0) {
-            // In the dialect nokv, the column's type does not show that it was declared as an interval.
             return written.name();
         }
         Column.Type element = column.id().element();
@@ -183,6 +157,24 @@ record ColumnRules(SessionContext context) {
             default -> false;
         };
         return ignoresModifiers ? PostgresType.of(scalar).sqlName() + (element == null ? "" : "[]") : declared;
+    }
+
+    /** A line break ends a comment in the expression. */
+    static String cast(@Nullable String expression, String type) {
+        return "CAST((" + Objects.requireNonNullElse(expression, "NULL") + "\n) AS "
+                + (isChar(type) ? "varchar" + type.substring(RelationStatement.CHAR_TYPE.length()) : type) + ")";
+    }
+
+    /** Returns whether a declared type is CHAR(n). Its values are computed as VARCHAR(n), and the table pads them. */
+    static boolean isChar(String type) {
+        return type.split("[(\\[]", -1)[0].equals(RelationStatement.CHAR_TYPE);
+    }
+
+    /** A cast would cut a text that is too long, whereas the table rejects it. */
+    static String converted(@Nullable String expression, String type, Column.Type id) {
+        return TEXTS.contains(id) && expression != null
+                ? cast(Assignments.UNPADDED + "((" + expression + "\n))", "text")
+                : cast(expression, type);
     }
 
     static Column.Type storable(Column column) {

@@ -20,6 +20,7 @@ import io.nokv.sql.type.Dialect;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -94,7 +95,8 @@ final class ConstraintsDraft {
         if (like.withChecks()) {
             table.checks()
                     .forEach(check -> copies
-                            .add(new RelationStatement.CheckSpec(check.name(), check.expression(), check.dialect())));
+                            .add(new RelationStatement.CheckSpec(check.name(), check.expression(),
+                                    Objects.requireNonNullElse(check.dialect(), Dialect.POSTGRESQL))));
         }
         return copies;
     }

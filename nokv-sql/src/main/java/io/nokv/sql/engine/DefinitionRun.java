@@ -139,7 +139,7 @@ final class DefinitionRun {
 
     /** The steps start again at the latest version if a table has changed before it was locked. They keep the lock, so it cannot change again. */
     private long withRestarts(LongSupplier steps, boolean mayAdvance) {
-        NamespaceTxn txn = transaction.join(false);
+        NamespaceTxn txn = transaction.begin();
         context.active.detachResults();
         int mark = transaction.savepoint();
         // Below READ COMMITTED, a wait alone does not move a transaction whose version the client has seen.
@@ -149,16 +149,13 @@ final class DefinitionRun {
                 StatementLocks attempt = new StatementLocks(txn, ports.clock(), context.lockTimeoutMillis(), waits);
                 locks = attempt;
                 try {
-                    long count = steps.getAsLong();
-                    context.advanceAfter(attempt);
-                    return count;
+                    return steps.getAsLong();
                 } catch (SqlFailure e) {
                     if (attempt.restart() == StatementLocks.Restart.NONE || !mayAdvance) {
                         throw e;
                     }
                 }
                 txn.restartAt(mark);
-                transaction.restarted();
             }
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
             transaction.rollbackTo(mark);
@@ -188,9 +185,7 @@ final class DefinitionRun {
 
     /** Returns the relations of all users, with the transaction's changes. */
     MountRelations allRelations(String mount) {
-        return allRelations(mount, context.rules().isPostgresMode() || context.engine.unrestricted().isPostgresMode()
-                ? SearchPath.PUBLIC_FIRST
-                : SearchPath.SHARED);
+        return allRelations(mount, SearchPath.PUBLIC_FIRST);
     }
 
     MountRelations allRelations(String mount, SearchPath path) {
@@ -249,7 +244,8 @@ final class DefinitionRun {
      */
     void verifyChecks(TableDefinition table, List<TableDefinition.Check> checks, String rows) {
         for (TableDefinition.Check check : checks) {
-            if (hasRow(rows, "NOT (" + check.expression() + "\n)", check.dialect())) {
+            if (hasRow(rows, "NOT (" + check.expression() + "\n)",
+                    plans.plannedDialect(check.dialect(), check.expression()))) {
                 throw SqlState.CHECK_VIOLATION.failure("check constraint \"" + check.name() + "\" of relation \""
                         + table.label() + "\" is violated by some row").ofConstraint(table.label(), check.name());
             }
@@ -259,14 +255,14 @@ final class DefinitionRun {
     /** Fails with 23502 if one of some columns has a NULL. */
     void verifyNotNull(TableDefinition table, List<String> columns, String rows) {
         for (String column : columns) {
-            if (hasRow(rows, CopyStatement.quoted(column) + " IS NULL", null)) {
+            if (hasRow(rows, CopyStatement.quoted(column) + " IS NULL", Dialect.POSTGRESQL)) {
                 throw SqlState.NOT_NULL_VIOLATION.failure(
                         "column \"" + column + "\" of relation \"" + table.label() + "\" contains null values");
             }
         }
     }
 
-    private boolean hasRow(String rows, String condition, @Nullable Dialect dialect) {
+    private boolean hasRow(String rows, String condition, Dialect dialect) {
         return firstRow(plans.prepareIn(dialect, "SELECT 1 FROM " + rows + " WHERE " + condition + " LIMIT 1")) != null;
     }
 }

@@ -97,12 +97,19 @@ final class Definitions {
 
     /** Executes a statement, and updates the session's views. Any of them can depend on a stored view to which the statement cascades. */
     private SqlResult withTemporaryViews(RelationStatement statement, Supplier<SqlResult> execution) {
-        change = RelationChange.of(statement, plans);
-        DependentViews views = new DependentViews(context, plans, new TempViewStore(context.temporary, plans, changes),
-                change, _ -> true);
-        SqlResult result = execution.get();
-        views.finish();
-        return result;
+        RelationChange effect = RelationChange.of(statement, plans);
+        change = effect;
+        TempViewStore store = new TempViewStore(context.temporary, plans, changes);
+        if (effect.names().isEmpty() || store.all().isEmpty()) {
+            return execution.get();
+        }
+        // A view can reject the statement after it has run.
+        return run.atomically(() -> {
+            DependentViews views = new DependentViews(context, plans, store, effect, _ -> true);
+            long count = execution.get().updateCount();
+            views.finish();
+            return count;
+        });
     }
 
     /** Runs the steps of a statement, and updates the stored views in the same transaction. */

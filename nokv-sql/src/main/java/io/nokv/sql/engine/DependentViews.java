@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>
  * The constructor binds the views before the statement, which also gives those of earlier releases their sources. {@link #finish} resolves the same sources after
- * it. A source that has found its columns again is stored with their new names. A view that has lost one is dropped with CASCADE, and otherwise stays with a
- * warning.
+ * it. A source that has found its columns again is stored with their new names. A view that has lost one is dropped with CASCADE, and otherwise fails the
+ * statement.
  */
 final class DependentViews {
     /** The stored views of a mount, or the temporary views of a session. */
@@ -44,13 +44,13 @@ final class DependentViews {
 
         /** Returns the words for a view in a message to the session's user. */
         String describe(String name);
-
-        /** Returns whether a view prevents the conversion of a column that it reads. */
-        boolean blocksConversions();
     }
 
-    /** @param found the sources that were resolved before the statement */
-    private record Dependent(ViewDefinition stored, ViewDefinition bound, List<ViewSource> found) {}
+    /**
+     * @param found the sources that were resolved before the statement
+     * @param types the types of its text that existed before a DROP TYPE
+     */
+    private record Dependent(ViewDefinition stored, ViewDefinition bound, List<ViewSource> found, List<String> types) {}
 
     private final SessionContext context;
     private final SessionPlans plans;
@@ -68,10 +68,15 @@ final class DependentViews {
         for (ViewDefinition view : change.names().isEmpty() ? List.<ViewDefinition>of() : store.all()) {
             if (concerns.test(view)) {
                 ViewDefinition bound = store.bind(view);
-                RelationShape.Lookup lookup = store.relations()::shape;
+                StatementRelations relations = store.relations();
+                RelationShape.Lookup lookup = relations::shape;
                 dependents.add(new Dependent(view, withRenamedConstants(bound), bound.sources().stream()
                         .filter(source -> source.reference().version().isEmpty() && source.resolve(lookup) != null)
-                        .toList()));
+                        .toList(),
+                        change.statement() instanceof RelationStatement.DropTypes
+                                ? StoredText.ofQuery(bound.query()).types().stream()
+                                        .filter(type -> relations.enumType(type) != null).toList()
+                                : List.of()));
             }
         }
     }
@@ -117,9 +122,7 @@ final class DependentViews {
     private boolean update(Dependent view) {
         StatementRelations relations = store.relations();
         String name = view.bound.name();
-        boolean hasLost = change.statement() instanceof RelationStatement.DropTypes
-                && StoredText.ofQuery(view.bound.query()).types().stream()
-                        .anyMatch(type -> change.names().contains(type) && relations.enumType(type) == null);
+        boolean hasLost = view.types.stream().anyMatch(type -> relations.enumType(type) == null);
         List<ViewSource> sources = new ArrayList<>();
         for (ViewSource source : view.bound.sources()) {
             ViewSource next = view.found.contains(source) ? follow(source, relations::shape, name) : source;
@@ -130,8 +133,10 @@ final class DependentViews {
             return false;
         }
         if (hasLost) {
-            context.state().warn(store.describe(name)
-                    + " depends on what this statement removes or replaces, and fails until that exists again; replace or drop the view, or use CASCADE");
+            throw SqlState.DEPENDENT_OBJECTS
+                    .failure("cannot " + (change.removes() ? "drop" : "replace") + " the object, because "
+                            + store.describe(name) + " depends on it")
+                    .withHint(change.removes() ? "use CASCADE to drop the view too" : "drop or replace the view first");
         }
         ViewDefinition updated = ViewBinder.bind(view.bound.withSources(sources), current(relations),
                 SearchPath.BUILT_IN_FIRST);
@@ -161,10 +166,13 @@ final class DependentViews {
             RelationShape.Attribute after = next.columns().get(i).current();
             isReplaced |= before.id() != after.id();
             if (!ViewSource.areAlike(before.type(), after.type())) {
-                checkConversion(after.label(), view);
+                throw SqlState.NOT_SUPPORTED
+                        .failure("cannot alter the type of column \"" + after.label() + "\", because "
+                                + store.describe(view) + " uses it")
+                        .withHint("drop the view, and create it again afterwards");
             }
         }
-        if (isReplaced && change.cascades()) {
+        if (isReplaced && change.removes()) {
             return null;
         }
         if (isReplaced) {
@@ -178,16 +186,5 @@ final class DependentViews {
                     + written + "\" lacks its columns; replace the view to read the new relation");
         }
         return next;
-    }
-
-    private void checkConversion(String column, String view) {
-        if (store.blocksConversions()) {
-            throw SqlState.NOT_SUPPORTED
-                    .failure("cannot alter the type of column \"" + column + "\", because " + store.describe(view)
-                            + " uses it")
-                    .withHint("drop the view, and create it again afterwards");
-        }
-        context.state().warn(store.describe(view) + " uses column \"" + column
-                + "\", whose new type can change its rows; create the view again");
     }
 }

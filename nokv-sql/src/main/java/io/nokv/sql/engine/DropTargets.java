@@ -18,13 +18,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stricter lookup of DROP and TRUNCATE in PostgreSQL mode. Other statements ignore the case of a name and find {@code public} without {@code search_path}.
+ * The stricter lookup of DROP and TRUNCATE. Other statements ignore the case of a name and find {@code public} without {@code search_path}.
  * These spare an object that PostgreSQL would not find.
  */
 record DropTargets(SessionContext context) {
     /** Returns a statement without the objects that it must spare. Without IF EXISTS it fails instead. */
     RelationStatement narrowed(RelationStatement statement) {
-        return !context.rules().isPostgresMode() ? statement : switch (statement) {
+        return switch (statement) {
             case RelationStatement.DropTables drop -> new RelationStatement.DropTables(
                     exact(drop.names(), drop.ifExists()), drop.ifExists(), drop.cascades());
             case RelationStatement.DropViews drop ->
@@ -41,14 +41,12 @@ record DropTargets(SessionContext context) {
 
     /** Works like {@link #narrowed(RelationStatement)} for the indexes of permanent tables. */
     IndexStatement.Drop narrowed(IndexStatement.Drop drop) {
-        return !context.rules().isPostgresMode()
-                ? drop
-                : new IndexStatement.Drop(exact(drop.written(), drop.ifExists()), drop.ifExists(), drop.cascades());
+        return new IndexStatement.Drop(exact(drop.written(), drop.ifExists()), drop.ifExists(), drop.cascades());
     }
 
     /** Returns whether DROP COLUMN means the column with a label. */
     boolean isColumn(Alteration.DropColumn drop, String label) {
-        boolean isExact = !context.rules().isPostgresMode() || label.equals(drop.column());
+        boolean isExact = label.equals(drop.column());
         if (!isExact) {
             spare(SqlState.UNDEFINED_COLUMN, "column \"" + drop.column() + "\"", Identifiers.quote(label),
                     drop.ifExists());

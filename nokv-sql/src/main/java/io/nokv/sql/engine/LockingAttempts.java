@@ -3,7 +3,6 @@ package io.nokv.sql.engine;
 import io.nokv.base.port.Clock;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.RowLockRequest;
-import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.change.ChangePart;
@@ -45,12 +44,9 @@ final class LockingAttempts {
         this.clock = context.engine.ports().clock();
     }
 
-    /** Returns the transaction of the block for a statement. One with a locking clause moves it to the latest version. */
-    NamespaceTxn join(Run run) {
-        if (run.plan().locks() && context.rules().isolation() == SessionState.Isolation.DEFAULT) {
-            context.transaction.advance();
-        }
-        NamespaceTxn txn = context.transaction.join(run.plan().locks());
+    /** Returns the transaction of the block for a statement. */
+    NamespaceTxn join() {
+        NamespaceTxn txn = context.transaction.begin();
         context.active.detachResults();
         return txn;
     }
@@ -72,16 +68,6 @@ final class LockingAttempts {
         }
     }
 
-    private SqlResult advanced(SqlResult result, StatementLocks locks) {
-        try {
-            context.advanceAfter(locks);
-            return result;
-        } catch (RuntimeException e) {
-            result.close();
-            throw e;
-        }
-    }
-
     /** Every writer of a permanent table locks the table. */
     private static boolean takesLocks(ChangePart part) {
         Change change = part.change();
@@ -97,9 +83,7 @@ final class LockingAttempts {
         }
         txn.lockAs(context.lockId);
         SessionTransaction transaction = context.transaction;
-        boolean inBlock = txn.equals(transaction.ifBegun());
-        boolean advances = context.isReadCommitted()
-                || (!context.keepsSnapshot() && (!inBlock || transaction.mayAdvance()));
+        boolean advances = !context.keepsSnapshot();
         long start = clock.monotonicNanos();
         int rereads = 0;
         // A repetition would count as a failed attempt of the claimed changes.
@@ -113,9 +97,6 @@ final class LockingAttempts {
                 throw SqlState.CANCELLED
                         .failure("the statement took longer than its limit of " + run.timeoutMillis() + " ms");
             }
-            if (inBlock && !context.isReadCommitted()) {
-                transaction.reads.requireCurrentCopies(run.plan(), txn);
-            }
             StatementLocks locks = new StatementLocks(txn, clock, context.lockTimeoutMillis(), waits,
                     rereads < MAX_REREADS, maxExclusiveLocks(escalation), escalation);
             Run current = run.with(locks, spentMillis);
@@ -126,11 +107,11 @@ final class LockingAttempts {
                 if (result == null) {
                     waits.rejected();
                     txn.rollbackTo(mark);
-                    restart(txn, mark, advances, inBlock);
+                    restart(txn, mark, advances);
                     continue;
                 }
                 transaction.lockedExclusively(locks.lockedExclusively());
-                return inBlock ? advanced(result, locks) : result;
+                return result;
             } catch (SqlFailure e) {
                 if (locks.restart() == StatementLocks.Restart.NONE || !advances) {
                     throw e;
@@ -142,19 +123,16 @@ final class LockingAttempts {
                 txn.noteFailure("the statement starts again", true);
                 txn.rollbackTo(mark);
             }
-            restart(txn, mark, true, inBlock);
+            restart(txn, mark, true);
         }
     }
 
     /** Prepares for the next attempt. If it {@code advances}, it sees the commits of the holders of the locks that the last one needed. */
-    private void restart(NamespaceTxn txn, int mark, boolean advances, boolean inBlock) {
+    private void restart(NamespaceTxn txn, int mark, boolean advances) {
         if (advances) {
             txn.restartAt(mark);
         }
         context.advisoryLocks.restartStatement();
-        if (advances && inBlock) {
-            context.transaction.restarted();
-        }
     }
 
     /** Returns the number of rows that a plain change locks exclusively. */
@@ -162,7 +140,7 @@ final class LockingAttempts {
         if (context.isReadCommitted()) {
             return context.transaction.exclusiveLocksLeft();
         }
-        return escalation.excludesWriters() && context.rules().isolation() == SessionState.Isolation.READ_COMMITTED
+        return escalation.excludesWriters() && !context.keepsSnapshot()
                 ? RowLockRequest.MAX_WRITE_LOCKS
                 : 0;
     }

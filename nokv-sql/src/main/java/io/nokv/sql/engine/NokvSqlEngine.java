@@ -70,8 +70,6 @@ public final class NokvSqlEngine implements SqlEngine {
     private final ReentrantLock coldPlanner = new ReentrantLock(true);
     private volatile boolean warmingUp;
     private volatile boolean hasPlannedFragment;
-    /** Cached once it is true, because the mode is permanent. */
-    private volatile boolean isPostgresMode;
     private volatile boolean closed;
 
     private NokvSqlEngine(LocalNamespace namespace, Ports ports, long memoryBytes, long tempFileBytes, boolean plain,
@@ -149,16 +147,13 @@ public final class NokvSqlEngine implements SqlEngine {
         try {
             usesRe2 = CallContext.current().withMaxStalenessMillis(options.maxStalenessMillis())
                     .call(() -> {
-                        if (!isPostgresMode && namespace.isPostgresMode()) {
-                            isPostgresMode = true;
-                        }
                         seen.mount(options.mount());
                         return namespace.usesRe2();
                     });
         } catch (NamespaceException e) {
             throw SqlErrors.of(e);
         }
-        return new SessionExecutor(this, options, seen, administers, isPostgresMode, usesRe2);
+        return new SessionExecutor(this, options, seen, administers, usesRe2);
     }
 
     /**
@@ -252,7 +247,7 @@ public final class NokvSqlEngine implements SqlEngine {
     public void warmUp() {
         warmingUp = true;
         try {
-            TYPICAL.forEach(sql -> plan(sql, List.of(), Dialect.NOKV, TempDefinitions.NONE, StoredRelations.NONE,
+            TYPICAL.forEach(sql -> plan(sql, List.of(), Dialect.POSTGRESQL, TempDefinitions.NONE, StoredRelations.NONE,
                     () -> closed));
         } finally {
             warmingUp = false;

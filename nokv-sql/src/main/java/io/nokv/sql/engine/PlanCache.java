@@ -12,6 +12,7 @@ import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.change.ChangePart;
 import io.nokv.sql.parse.Change;
+import io.nokv.sql.parse.ColumnResolver;
 import io.nokv.sql.parse.SqlGrammar;
 import io.nokv.sql.parse.syntax.StoredText;
 import io.nokv.sql.plan.PlannedStatement;
@@ -47,7 +48,7 @@ final class PlanCache {
 
     /** @param mount empty unless the plan depends on the tables of a mount */
     private record Key(String sql, List<Column.Type> declared, Dialect dialect, TempDefinitions temporary,
-            SearchPath path, String mount) {}
+            SearchPath path, boolean usesRe2, String mount) {}
 
     private final Function<Dialect, SqlPlanner> newPlanner;
     private final Map<Dialect, SqlPlanner> planners = new ConcurrentHashMap<>();
@@ -63,7 +64,7 @@ final class PlanCache {
                 .maximumWeight(Math.min(MAX_WEIGHT_BYTES, memory.sessions().limitBytes() / SESSIONS_SHARE))
                 .weigher((Key _, Prepared plan) -> Math.clamp(plan.memory().bytes(), 0, Integer.MAX_VALUE))
                 .removalListener((Key _, Prepared plan, RemovalCause _) -> plan.memory().release()).build();
-        planner(Dialect.NOKV);
+        planner(Dialect.POSTGRESQL);
     }
 
     Shapes shapes() {
@@ -82,9 +83,10 @@ final class PlanCache {
     /** Parses the statement unless it has a cached plan. */
     void checkSyntax(String sql, BooleanSupplier cancelled) {
         if (plans.getIfPresent(
-                new Key(sql, List.of(), Dialect.NOKV, TempDefinitions.NONE, SearchPath.SHARED, "")) == null) {
+                new Key(sql, List.of(), Dialect.POSTGRESQL, TempDefinitions.NONE, SearchPath.PUBLIC_FIRST, false,
+                        "")) == null) {
             try (PlanningMemory planning = new PlanningMemory(memory.rows())) {
-                planner(Dialect.NOKV).checkSyntax(sql, cancelled, planning);
+                planner(Dialect.POSTGRESQL).checkSyntax(sql, cancelled, planning);
             }
         }
     }
@@ -93,18 +95,20 @@ final class PlanCache {
     @Nullable
     Prepared find(String sql, List<Column.Type> declared, Dialect dialect, TempDefinitions temporary,
             StoredRelations stored) {
-        return plans.getIfPresent(new Key(sql, declared, dialect, temporary, stored.searchPath(), stored.mount()));
+        return plans.getIfPresent(new Key(sql, declared, dialect, temporary, stored.searchPath(), stored.usesRe2(),
+                stored.mount()));
     }
 
     /** Plans on a miss, without holding anything: two sessions may plan the same text once each. */
     Prepared get(String sql, List<Column.Type> declared, Dialect dialect, TempDefinitions temporary,
             StoredRelations stored, BooleanSupplier cancelled) {
-        Key shared = new Key(sql, declared, dialect, temporary, stored.searchPath(), "");
+        Key shared = new Key(sql, declared, dialect, temporary, stored.searchPath(), stored.usesRe2(), "");
         Prepared plan = plans.getIfPresent(shared);
         if (plan != null && plan.hasCurrentViews(stored)) {
             return plan;
         }
-        Key ofMount = new Key(sql, declared, dialect, temporary, stored.searchPath(), stored.mount());
+        Key ofMount = new Key(sql, declared, dialect, temporary, stored.searchPath(), stored.usesRe2(),
+                stored.mount());
         plan = plans.getIfPresent(ofMount);
         if (plan != null && plan.hasCurrentViews(stored) && plan.tables().areCurrent(stored)) {
             return plan;
@@ -118,7 +122,7 @@ final class PlanCache {
             plan = new Prepared(planned, declared, dialect, stored.searchPath(), temporary, relations.usedViews(),
                     relations.absentViews(), relations.acceptedNames(), relations.setsSequence(),
                     tables, relations.versionParameters(), relations.parameterUses(),
-                    relations.comparedValues(), relations.passedOver(),
+                    relations.comparedValues(),
                     new SharedReservation(memory.sessions(),
                             planning.planBytes() + weight(shared, relations.usedViews()) + tables.bytes()),
                     new AtomicBoolean());
@@ -127,6 +131,13 @@ final class PlanCache {
             plans.put(plan.tables().isEmpty() ? shared : ofMount, plan);
         }
         return plan;
+    }
+
+    /** Plans the query of a view without the cache, and returns its columns. */
+    List<Column> columns(String query, Dialect dialect, StatementRelations relations, BooleanSupplier cancelled) {
+        try (PlanningMemory planning = new PlanningMemory(memory.rows())) {
+            return planner(dialect).plan(query, List.of(), relations, cancelled, planning).columns();
+        }
     }
 
     /** Plans a query without the cache, and returns {@link StatementRelations#constantsOf} it. */
@@ -150,6 +161,14 @@ final class PlanCache {
             planner(dialect).plan(query, List.of(), relations, cancelled, planning);
         }
         return text.withGroupKeys(keys);
+    }
+
+    /** Plans a query without the cache, and returns it with its {@linkplain ColumnResolver#contested contested names} qualified. */
+    String withQualifiedNames(String query, Dialect dialect, StatementRelations relations, BooleanSupplier cancelled) {
+        try (PlanningMemory planning = new PlanningMemory(memory.rows())) {
+            planner(dialect).plan(query, List.of(), relations, cancelled, planning);
+        }
+        return StoredText.ofQuery(query).withTables(relations.contestedNames());
     }
 
     /** Plans a query again without the cache, and returns its {@link DeclaredTypes}. */

@@ -8,7 +8,6 @@ import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.change.ChangePart;
 import io.nokv.sql.parameter.ParameterUses;
-import io.nokv.sql.parse.ColumnResolver;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.relation.ComparedValues;
 import io.nokv.sql.relation.StoredRelations;
@@ -20,7 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A planned statement, with all that its plan depends on.
@@ -33,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * @param setsSequence whether it calls setval
  * @param tables the permanent tables that it uses
  * @param versions the indexes of the parameters that are versions
- * @param passedOver an ambiguous name, for which the plan reads the outer column; only the view of a dump may have one
  * @param memory the size of the plan, which is reserved while the cache or a session keeps it
  * @param wasLong whether an execution has exceeded the limits of a {@link LoopAttempt}
  */
@@ -41,7 +38,7 @@ record Prepared(PlannedStatement plan, List<Column.Type> declared, Dialect diale
         TempDefinitions temporary,
         Map<String, ViewDefinition> views, Set<String> absentViews, Map<String, Boolean> acceptedNames,
         boolean setsSequence, TableUses tables, BitSet versions, ParameterUses uses,
-        ComparedValues comparedValues, ColumnResolver.@Nullable PassedOver passedOver,
+        ComparedValues comparedValues, 
         SharedReservation memory, AtomicBoolean wasLong) implements PreparedSql {
     @Override
     public List<Column.Type> parameters() {

@@ -78,6 +78,17 @@ record RelationChange(RelationStatement statement, Set<String> names, Map<String
         };
     }
 
+    /** Returns whether the statement drops a relation, a type or a column. */
+    boolean removes() {
+        return switch (statement) {
+            case RelationStatement.DropTables _,RelationStatement.DropViews _,RelationStatement.DropSequences _,RelationStatement.DropTypes _ ->
+                true;
+            case RelationStatement.AlterTable alter ->
+                alter.alterations().stream().anyMatch(Alteration.DropColumn.class::isInstance);
+            default -> false;
+        };
+    }
+
     /** Returns whether the statement may change the meaning of a view. */
     boolean concerns(ViewDefinition view) {
         // A view that is replaced or dropped is not parsed, so that one with an invalid text can be removed.

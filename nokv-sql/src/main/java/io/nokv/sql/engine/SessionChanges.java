@@ -164,7 +164,7 @@ final class SessionChanges {
     }
 
     private SqlResult inBlock(Run run, BiFunction<Run, NamespaceTxn, SqlResult> statement) {
-        NamespaceTxn txn = attempts.join(run);
+        NamespaceTxn txn = attempts.join();
         int mark = txn.mark();
         try {
             SqlResult result = attempts.run(run, txn, mark, new LockEscalation(), Timing.AT_END,

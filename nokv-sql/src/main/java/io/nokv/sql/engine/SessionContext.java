@@ -10,6 +10,7 @@ import io.nokv.sql.api.SessionRegistry;
 import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
 import io.nokv.sql.api.Topology;
+import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
@@ -20,7 +21,6 @@ import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.exec.SelectedPaths;
 import io.nokv.sql.exec.tree.PublishingTransaction;
 import io.nokv.sql.lock.SequenceTableLocks;
-import io.nokv.sql.lock.StatementLocks;
 import io.nokv.sql.parse.syntax.StoredText;
 import io.nokv.sql.pgcatalog.AssignedSequences;
 import io.nokv.sql.pgcatalog.CatalogNames;
@@ -58,12 +58,15 @@ final class SessionContext {
     private boolean forbidsStaleReads;
     /** The last statement for which a READ COMMITTED transaction has advanced. */
     private @Nullable StatementScope advancedFor;
-    private @Nullable SessionRules rules;
-    /** The settings from which {@link #rules} was derived. */
-    private Map<String, String> settingsOfRules = Map.of();
+    private SearchPath searchPath = SearchPath.PUBLIC_FIRST;
+    /** The settings from which {@link #searchPath} was derived. */
+    private Map<String, String> settingsOfPath = Map.of();
+    /** Whether the stored definitions that name no rules for regular expressions have those of release 0.6.0. */
+    final boolean usesRe2;
 
     SessionContext(NokvSqlEngine engine, SessionOptions options, LocalNamespace namespace,
-            BooleanSupplier administers) {
+            BooleanSupplier administers, boolean usesRe2) {
+        this.usesRe2 = usesRe2;
         this.engine = engine;
         this.options = options;
         this.namespace = namespace;
@@ -86,16 +89,14 @@ final class SessionContext {
         return Objects.requireNonNull(state);
     }
 
-    /** Returns the rules in effect. They are derived again only after a setting or the isolation level has changed. */
     @SuppressWarnings("ReferenceEquality") // Each change of a setting creates a new map.
-    SessionRules rules() {
+    SearchPath searchPath() {
         Map<String, String> settings = state().values();
-        SessionState.Isolation isolation = state().isolation();
-        if (rules == null || settings != settingsOfRules || isolation != rules.isolation()) {
-            rules = SessionRules.of(settings, options.ofPostgres(), isolation);
-            settingsOfRules = settings;
+        if (settings != settingsOfPath) {
+            searchPath = SearchPath.of(settings);
+            settingsOfPath = settings;
         }
-        return rules;
+        return searchPath;
     }
 
     void attach(SessionState ofSession) {
@@ -246,17 +247,17 @@ final class SessionContext {
 
     /** Returns whether the transaction must stay at its version, so that a locked row that has changed since is an error. */
     boolean keepsSnapshot() {
-        return rules().isolation() == SessionState.Isolation.REPEATABLE_READ;
+        return state().isolation() == SessionState.Isolation.REPEATABLE_READ;
     }
 
     /** Returns whether each statement of the open transaction reads the latest version. */
     boolean isReadCommitted() {
-        return transaction.inBlock() && rules().isolation() == SessionState.Isolation.READ_COMMITTED;
+        return transaction.inBlock() && state().isolation() == SessionState.Isolation.READ_COMMITTED;
     }
 
     /**
-     * Prepares the session for a statement. The transaction moves to the latest version at READ COMMITTED. By default it also does after it has obtained
-     * an advisory lock, so that it sees the changes of the previous holder.
+     * Prepares the session for a statement. The transaction moves to the latest version at READ COMMITTED. Within a batch it does so only after it has
+     * obtained an advisory lock, so that it sees the changes of the previous holder.
      */
     void beginStatement(boolean continuesBatch) {
         advisoryLocks.beginStatement();
@@ -272,16 +273,6 @@ final class SessionContext {
         if ((isReadCommitted() && !hasAdvanced) || (hasNewLock && !keepsSnapshot())) {
             transaction.advance();
             advancedFor = statement;
-        }
-    }
-
-    /**
-     * Moves a transaction without a requested level to the latest version if its statement has locked rows. Their previous holders may have committed after
-     * the statement began, even if it did not wait and the rows are unchanged.
-     */
-    void advanceAfter(StatementLocks locks) {
-        if (rules().isolation() == SessionState.Isolation.DEFAULT && locks.hasLockedRow()) {
-            transaction.advanceAfterStatement();
         }
     }
 
@@ -305,12 +296,11 @@ final class SessionContext {
 
     private Execution.Terms terms(long timeoutMillis, EffectScope effectScope) {
         return new Execution.Terms(options.mount(), options.user(), state().zone(), options.ofPostgres(),
-                rules().isPostgresMode(), rules()::usesRe2,
                 Math.max(0, timeoutMillis) * 1_000_000L, engine.memory(), effectScope, longScan(), this::topology,
                 state().values(), administers, state(), advisoryLocks, client,
                 new SessionRegistry.Access(engine.sessions(), options.principal()),
                 new CatalogNames(StoredText::ofExpression, StoredText::ofQuery, this::hasHiddenRelations,
-                        (query, view) -> new SessionPlans(this).withImpliedKeys(query, view)),
+                        new ViewTexts(this)),
                 temporary.workspace());
     }
 

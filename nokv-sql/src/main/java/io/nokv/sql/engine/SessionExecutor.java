@@ -87,8 +87,6 @@ final class SessionExecutor implements SqlExecutor {
     private final SessionPlans plans;
     private final SharedPlans sharedPlans;
     private final TempCommands tempCommands;
-    private final boolean isPostgresMode;
-    private final boolean usesRe2;
     private boolean inBatch;
     /** Whether the next execution is a later row of a batch. All its rows start from one version. */
     private boolean continuesBatch;
@@ -104,12 +102,10 @@ final class SessionExecutor implements SqlExecutor {
      * @param administers whether it is one of an administrator at present
      */
     SessionExecutor(NokvSqlEngine engine, SessionOptions options, LocalNamespace namespace,
-            BooleanSupplier administers, boolean isPostgresMode, boolean usesRe2) {
-        this.usesRe2 = usesRe2;
-        this.isPostgresMode = isPostgresMode;
+            BooleanSupplier administers, boolean usesRe2) {
         this.engine = engine;
         this.namespace = namespace;
-        this.context = new SessionContext(engine, options, namespace, administers);
+        this.context = new SessionContext(engine, options, namespace, administers, usesRe2);
         this.active = context.active;
         this.transaction = context.transaction;
         this.plans = new SessionPlans(context);
@@ -166,8 +162,7 @@ final class SessionExecutor implements SqlExecutor {
 
     private PreparedSql plan(String sql, List<Column.Type> declared) {
         return switch (StatementParser.definition(sql)) {
-            case ParsedStatement.EnablePostgresMode enable -> new EnablePostgresMode(sql, enable.isPreview());
-            case ParsedStatement.SetRegexRules set -> new SetRegexRules(sql, set.usesRe2());
+            case ParsedStatement.RestatedSetting _ -> new RestatedSetting(sql);
             case UserStatement statement -> new PreparedUserStatement(statement);
             case IndexStatement statement -> new PreparedIndexStatement(sql, statement);
             case RelationStatement.CreateTableAs table ->
@@ -221,9 +216,7 @@ final class SessionExecutor implements SqlExecutor {
             return switch (statement) {
                 case DirectChange change -> StatementTime.limit(engine.ports().clock(), timeoutMillis,
                         () -> changes.changeDirectly(change, statementId, timeoutMillis));
-                case EnablePostgresMode enable ->
-                    enable.execute(context, new DefinitionRun(context, plans, statementId, timeoutMillis));
-                case SetRegexRules set -> set.execute(context);
+                case RestatedSetting set -> set.execute(context);
                 case PreparedUserStatement prepared -> changeUsers(prepared.statement(), statementId, timeoutMillis);
                 case PreparedIndexStatement prepared -> changeIndexes(prepared.statement(), statementId, timeoutMillis);
                 case PreparedRelationStatement prepared -> StatementTime.limit(engine.ports().clock(), timeoutMillis,
@@ -355,7 +348,7 @@ final class SessionExecutor implements SqlExecutor {
                 engine.serverMemory().rows());
         for (int i = 0; i < bound.length; i++) {
             if (bound[i] != null && plan.parameters().get(i).hasTimes()) {
-                bound[i] = TimeValues.limit(plan.parameters().get(i), bound[i], context.rules().isPostgresMode());
+                bound[i] = TimeValues.toMicros(plan.parameters().get(i), bound[i]);
             }
         }
         return bound;
@@ -572,16 +565,6 @@ final class SessionExecutor implements SqlExecutor {
     }
 
     @Override
-    public boolean usesRe2() {
-        return usesRe2;
-    }
-
-    @Override
-    public boolean isPostgresMode() {
-        return isPostgresMode;
-    }
-
-    @Override
     public boolean isReplica() {
         return namespace.isReadOnly();
     }
@@ -615,7 +598,7 @@ final class SessionExecutor implements SqlExecutor {
     public SqlCatalog catalog() {
         try {
             List<ViewDefinition> views = new SessionViews(context).definitions().all();
-            return context.read(view -> JdbcCatalog.read(view, mount(), context.rules().searchPath(), views,
+            return context.read(view -> JdbcCatalog.read(view, mount(), context.searchPath(), views,
                     context.temporary.current().definitions()));
         } catch (NamespaceException e) {
             throw SqlErrors.of(e);

@@ -26,7 +26,6 @@ import io.nokv.sql.parse.HistoricalTable;
 import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.parse.syntax.StoredText;
-import io.nokv.sql.pgcatalog.ParsedText;
 import io.nokv.sql.relation.StatementRelations;
 import io.nokv.sql.relation.StoredRelations;
 import io.nokv.sql.relation.TableUses;
@@ -43,10 +42,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The planner as one session sees it, with its dialect, its temporary relations, and the views and tables that its user may see. */
+/** The planner as one session sees it, with its temporary relations, and the views and tables that its user may see. */
 final class SessionPlans {
     /** A statement is planned at most this many times while others keep altering its tables. */
     private static final int MAX_PLANS = 10;
@@ -111,7 +109,7 @@ final class SessionPlans {
     }
 
     SearchPath searchPath() {
-        return context.rules().searchPath();
+        return context.searchPath();
     }
 
     boolean hasStoredView(String name) {
@@ -168,21 +166,28 @@ final class SessionPlans {
         return context.read(view -> (view.tables(stored.mount()).privileges(stored.table()) & StoredTable.INSERT) != 0);
     }
 
-    /** Returns the dialect to record with a new check or default. */
-    Dialect recordedDialect() {
-        return context.rules().dialect();
+    /**
+     * Returns the dialect to record with a new view, check or default.
+     *
+     * @param given the dialect of a dumped or copied definition, or null
+     */
+    Dialect recordedDialect(@Nullable Dialect given, String text) {
+        return Objects.requireNonNullElse(given, Dialect.OF_NEW_DEFINITIONS).storedIn(context.usesRe2, text);
     }
 
-    /** Plans a query without parameters in a dialect, or in the session's if that is null. */
-    Prepared prepareIn(@Nullable Dialect dialect, String sql) {
-        return plan(sql, List.of(), dialect == null ? context.rules().dialect() : dialect,
-                temporary.current().definitions(),
-                unbound);
+    /** Returns the dialect in which a text with a recorded dialect is planned. */
+    Dialect plannedDialect(@Nullable Dialect recorded, String text) {
+        return Dialect.planned(recorded, text, context.usesRe2);
+    }
+
+    /** Plans a query without parameters in a dialect. */
+    Prepared prepareIn(Dialect dialect, String sql) {
+        return plan(sql, List.of(), dialect, temporary.current().definitions(), unbound);
     }
 
     /** Plans a statement of the client. */
     Prepared prepareStatement(String sql, List<Column.Type> declared) {
-        return plan(sql, declared, context.rules().dialect(), temporary.current().definitions(), unbound(true));
+        return plan(sql, declared, Dialect.POSTGRESQL, temporary.current().definitions(), unbound(true));
     }
 
     /**
@@ -191,7 +196,7 @@ final class SessionPlans {
      */
     Prepared prepareShared(String sql, List<Column.Type> declared) {
         Prepared plan = sharedChanges.contains(sql)
-                ? context.engine.plans().find(sql, normalized(declared), context.rules().dialect(),
+                ? context.engine.plans().find(sql, normalized(declared), Dialect.POSTGRESQL,
                         temporary.current().definitions(),
                         unbound)
                 : null;
@@ -229,15 +234,20 @@ final class SessionPlans {
 
     /** Plans a query that is part of the running statement. */
     Prepared prepare(String sql, List<Column.Type> declared) {
-        return plan(sql, declared, context.rules().dialect(), temporary.current().definitions(), unbound);
+        return plan(sql, declared, Dialect.POSTGRESQL, temporary.current().definitions(), unbound);
     }
 
     /** Plans a statement over one permanent table, which the user need not be able to see. */
     Prepared prepareOver(String sql, TableDefinition table) {
-        return plan(sql, List.of(), context.rules().dialect(), TempDefinitions.NONE, new StoredRelations() {
+        return plan(sql, List.of(), Dialect.POSTGRESQL, TempDefinitions.NONE, new StoredRelations() {
             @Override
             public String mount() {
                 return unbound.mount();
+            }
+
+            @Override
+            public boolean usesRe2() {
+                return unbound.usesRe2();
             }
 
             @Override
@@ -253,9 +263,9 @@ final class SessionPlans {
     }
 
     /** Plans a statement over a table that does not exist yet, to find its errors. */
-    Prepared validate(String sql, TableDefinition table, @Nullable Dialect dialect) {
+    Prepared validate(String sql, TableDefinition table, Dialect dialect) {
         try {
-            return plan(sql, List.of(), dialect == null ? context.rules().dialect() : dialect,
+            return plan(sql, List.of(), dialect,
                     new TempDefinitions(Map.of(table.name(), table), Map.of()), unbound);
         } catch (SqlFailure e) {
             // The position and the clause belong to a text that the client has not written.
@@ -273,7 +283,7 @@ final class SessionPlans {
         }
     }
 
-    /** Plans a statement again with other declared types, in its own dialect. */
+    /** Plans a statement again with other declared types. */
     Prepared retype(Prepared prepared, List<Column.Type> declared) {
         return plan(prepared.sql(), declared, prepared.dialect(), temporary.current().definitions(), unbound);
     }
@@ -284,21 +294,11 @@ final class SessionPlans {
 
     private Prepared plan(String sql, List<Column.Type> declared, Dialect in, TempDefinitions definitions,
             StoredRelations stored) {
-        return unambiguous(planLeniently(sql, declared, in, definitions, stored));
-    }
-
-    private static Prepared unambiguous(Prepared plan) {
-        if (plan.passedOver() != null) {
-            throw plan.passedOver().failure();
-        }
-        return plan;
-    }
-
-    private Prepared planLeniently(String sql, List<Column.Type> declared, Dialect in, TempDefinitions definitions,
-            StoredRelations stored) {
         try {
-            return context.engine.plan(sql, normalized(declared), in,
-                    definitions, stored, context.active::isEnding);
+            Prepared plan = context.engine.plan(sql, normalized(declared), in, definitions, stored,
+                    context.active::isEnding);
+            plan.comparedValues().requireValidConstants(sql, !plan.views().isEmpty());
+            return plan;
         } catch (NamespaceException e) {
             throw SqlErrors.of(e);
         }
@@ -328,22 +328,13 @@ final class SessionPlans {
             if (plans == 1) {
                 new SessionViews(context).warnOfChanged(plan.views().values());
                 reportSystemColumns(StatementParser.describedBuiltIn(plan.sql()));
-                for (String warning : plan.comparedValues().warnings(() -> bind.apply(plan))) {
-                    // An attempt that must not wait can be repeated, and would warn twice.
-                    WaitFree.refuse();
-                    context.state().warn(warning);
                 }
-            }
+            plan.comparedValues().requireValidParameters(() -> bind.apply(plan));
             if (plan.tables().isEmpty()) {
                 return attempt.apply(plan);
             }
             try {
-                SqlResult result = context.using(plan.tables(), plans > 1, () -> attempt.apply(plan));
-                // The plan of CREATE TABLE AS is a query, but its result is a count.
-                if (plan.plan().changes() || result instanceof UpdateResult) {
-                    context.transaction.reads.addCopies(plan.plan());
-                }
-                return result;
+                return context.using(plan.tables(), plans > 1, () -> attempt.apply(plan));
             } catch (SqlFailure e) {
                 if (!e.reason().equals(SqlState.STALE_DEFINITION.name()) || plans == MAX_PLANS) {
                     throw e;
@@ -425,13 +416,6 @@ final class SessionPlans {
         return column.type() == Column.Type.DECIMAL && column.precision() > 0;
     }
 
-    /** Plans the query of a new view. A dump turns {@code check_function_bodies} off, and its views keep the meaning that they were stored with. */
-    Prepared prepareView(String query, boolean isTemporary, @Nullable Dialect dialect) {
-        Prepared plan = planLeniently(query, List.of(), dialect == null ? context.rules().dialect() : dialect,
-                isTemporary ? temporary.current().definitions() : TempDefinitions.NONE, unbound);
-        return "off".equals(context.state().values().get("check_function_bodies")) ? plan : unambiguous(plan);
-    }
-
     /** Returns the relations that a temporary or a stored view of this session can read. */
     StatementRelations relations(boolean withTemporary) {
         return new StatementRelations(withTemporary ? temporary.current().definitions() : TempDefinitions.NONE,
@@ -440,31 +424,14 @@ final class SessionPlans {
 
     /** Returns the types with modifiers that the columns of a query have in PostgreSQL. The others are empty. */
     List<String> declaredTypes(Prepared query, Object[] values) {
-        if (!context.rules().isPostgresMode() || query.dialect() != Dialect.POSTGRESQL) {
-            return Collections.nCopies(query.columns().size(), "");
-        }
         return context.engine.plans().declaredTypes(query,
                 new StatementRelations(query.temporary(), bound(query, values)), context.active::isEnding);
     }
 
-    /** Completes the printed query of a view. It stays unchanged if the user cannot plan it, as in a dump of only that view. */
-    String withImpliedKeys(String query, ViewDefinition view) {
-        try {
-            return context.engine.plans().withImpliedKeys(query,
-                    Objects.requireNonNullElse(view.dialect(), context.rules().dialect()), relations(true),
-                    context.active::isEnding);
-        } catch (SqlFailure e) {
-            if (Stream.of("42", "22", "0A", "NS").noneMatch(e.sqlState()::startsWith)) {
-                throw e;
-            }
-            return query;
-        }
-    }
-
     Constants constantsOfView(ViewDefinition view, StatementRelations relations) {
         StoredText text = StoredText.ofQuery(view.query());
-        return constants(text, text.print(view, relations::shape, new ParsedText.Schemas(true, true)), view.dialect(),
-                relations);
+        return constants(text, text.print(view, relations::shape, true), view.dialect(),
+                relations.forStoredQuery());
     }
 
     Constants constantsOfCheck(TableDefinition.Check check, TableDefinition table) {
@@ -492,7 +459,7 @@ final class SessionPlans {
     private Constants constants(StoredText text, String query, @Nullable Dialect dialect,
             StatementRelations relations) {
         return new Constants(text, () -> context.engine.plans().constants(query,
-                dialect == null ? context.rules().dialect() : dialect, relations, context.active::isEnding));
+                plannedDialect(dialect, query), relations, context.active::isEnding));
     }
 
     ViewDefiner viewDefiner() {

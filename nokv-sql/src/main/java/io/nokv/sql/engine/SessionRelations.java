@@ -42,12 +42,17 @@ final class SessionRelations implements StoredRelations {
 
     @Override
     public SearchPath searchPath() {
-        return context.rules().searchPath();
+        return context.searchPath();
+    }
+
+    @Override
+    public boolean usesRe2() {
+        return context.usesRe2;
     }
 
     @Override
     public @Nullable ViewDefinition view(String name) {
-        ViewDefinition view = new SessionViews(context).definitions().find(name);
+        ViewDefinition view = new SessionViews(context).find(name);
         if (view == null && Catalog.isShareable(name) && searchPath() == SearchPath.PUBLIC_FIRST) {
             context.sharedNames.checkHidden(name);
         }

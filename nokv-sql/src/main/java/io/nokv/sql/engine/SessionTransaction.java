@@ -25,9 +25,6 @@ final class SessionTransaction {
     private boolean block;
     private @Nullable NamespaceTxn txn;
     private boolean dirty;
-    private boolean hadLockingClause;
-    private boolean mayAdvance;
-    private boolean joinedFirst;
     private boolean hasRunStatement;
     /** The number of rows that plain changes have locked exclusively. */
     private int lockedForWrite;
@@ -57,28 +54,10 @@ final class SessionTransaction {
         if (txn == null) {
             txn = namespace.begin(StatementScope.claimVersion());
             dirty = false;
-            hadLockingClause = false;
             lockedForWrite = 0;
             reads.clear();
         }
         return txn;
-    }
-
-    /** Like {@link #begin}, for a statement that changes or locks rows. */
-    NamespaceTxn join(boolean hasLockingClause) {
-        joinedFirst = txn == null;
-        NamespaceTxn joined = begin();
-        hadLockingClause |= hasLockingClause;
-        mayAdvance = joinedFirst || hadLockingClause;
-        return joined;
-    }
-
-    /**
-     * Returns whether the statement that joined last may move to a later version. Otherwise the client may have computed its change from earlier
-     * reads, and relies on a conflict.
-     */
-    boolean mayAdvance() {
-        return mayAdvance;
     }
 
     /** Moves the transaction to the latest version, if it has begun. Fails with a conflict if that version conflicts with its changes. */
@@ -88,17 +67,11 @@ final class SessionTransaction {
         }
         active.detachResults();
         moveToLatest(txn);
-        state.get().versionAdvanced();
     }
 
-    /** Works like {@link #advance} at the end of the statement that joined last. Its result is complete, and the earlier ones are detached. */
+    /** Works like {@link #advance} at the end of a statement. Its result is complete, and the earlier ones are detached. */
     void advanceAfterStatement() {
-        NamespaceTxn running = begin();
-        long before = running.version();
-        moveToLatest(running);
-        if (running.version() != before) {
-            state.get().versionAdvanced();
-        }
+        moveToLatest(begin());
     }
 
     private static void moveToLatest(NamespaceTxn txn) {
@@ -107,13 +80,6 @@ final class SessionTransaction {
             txn.restartAt(mark);
         } finally {
             txn.release(mark);
-        }
-    }
-
-    /** Records that the statement which joined last has started again at a later version. */
-    void restarted() {
-        if (!joinedFirst) {
-            state.get().versionAdvanced();
         }
     }
 

@@ -1,9 +1,15 @@
 package io.nokv.sql.engine;
 
 import io.nokv.base.system.WaitFree;
+import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.StoredView;
+import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.StoredViewDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
+import io.nokv.sql.relation.MountRelations;
 import io.nokv.sql.setting.SettingRegistry;
+import io.nokv.sql.type.Dialect;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +23,35 @@ record SessionViews(SessionContext context) {
                 : new StoredViewDefinitions(context.namespace,
                         context.transaction.isDirty() ? context.transaction.ifBegun() : null, context.options().mount(),
                         0);
+    }
+
+    /** Returns the view with a lower-case name as the session's statements read it, or null. */
+    @Nullable
+    ViewDefinition find(String name) {
+        return find(definitions(), name);
+    }
+
+    private @Nullable ViewDefinition find(StoredViewDefinitions definitions, String name) {
+        StoredView stored = definitions.findStored(name);
+        return stored == null ? null : decode(definitions, stored);
+    }
+
+    /**
+     * Decodes a view. One from before the database's migration, as in history or in a backup, is bound as the migration
+     * would have bound it at that version.
+     */
+    ViewDefinition decode(StoredViewDefinitions definitions, StoredView stored) {
+        ViewDefinition view = definitions.decode(stored);
+        LocalNamespace all = context.engine.unrestricted();
+        long version = definitions.version();
+        if (view.dialect() != null || all.isPostgresMode(version)) {
+            return view;
+        }
+        StoredViewDefinitions others = new StoredViewDefinitions(all, null, definitions.mount(), version);
+        try (NamespaceView then = all.view(version)) {
+            return new MountRelations(others.mount(), SearchPath.SHARED, then.tables(others.mount()),
+                    others::findStored).bind(stored, all.users()).withDialect(Dialect.NOKV);
+        }
     }
 
     private boolean usesPinned() {
@@ -35,7 +70,7 @@ record SessionViews(SessionContext context) {
             return;
         }
         StoredViewDefinitions then = pinned();
-        List<String> changed = used.stream().filter(view -> !isSame(view, then.find(view.name())))
+        List<String> changed = used.stream().filter(view -> !isSame(view, find(then, view.name())))
                 .map(ViewDefinition::name).sorted().toList();
         if (!changed.isEmpty()) {
             // An attempt that must not wait can be repeated, and would warn twice.

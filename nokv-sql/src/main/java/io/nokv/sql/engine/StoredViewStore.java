@@ -67,9 +67,4 @@ record StoredViewStore(SessionContext context, DefinitionRun run) implements Dep
     public String describe(String name) {
         return run.txn().storedViews().find(mount(), name) == null ? "another user's view" : "view " + name;
     }
-
-    @Override
-    public boolean blocksConversions() {
-        return context.rules().isPostgresMode();
-    }
 }

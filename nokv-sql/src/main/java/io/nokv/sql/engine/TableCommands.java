@@ -1,5 +1,6 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableWriter;
@@ -26,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The statements that define permanent tables and their indexes. Each method runs inside {@link DefinitionRun#atomically}. */
@@ -142,6 +144,11 @@ final class TableCommands {
         List<Long> counters = new ArrayList<>(List.of(before == null ? writer.newId() : before.keyCounter()));
         table.fields().stream().filter(field -> field.sequence() != null)
                 .forEach(field -> counters.add(kept.computeIfAbsent(field.id(), _ -> writer.newId())));
+        if (Stream.concat(table.fields().stream().map(TableDefinition.Field::dialect),
+                table.checks().stream().map(TableDefinition.Check::dialect))
+                .anyMatch(dialect -> dialect != null && dialect.namesRegexRules())) {
+            writer.require(FormatFeature.OWN_REGEX_RULES);
+        }
         byte[] definition = DefinitionCodec.encode(table);
         EnumCommands.dependOnTypes(writer, table, id);
         // The storage sets the version, the owner and the grants.

@@ -18,7 +18,6 @@ import io.nokv.sql.pgcatalog.SequenceFunctions;
 import io.nokv.sql.relation.StatementRelations;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.EnumType;
-import io.nokv.sql.typing.Assignments;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -37,8 +36,6 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class TableDraft {
-    private static final Set<Column.Type> TEXTS = Set.of(Column.Type.VARCHAR, Column.Type.TEXT);
-
     /** A column. */
     private static final class Field {
         final int id;
@@ -164,17 +161,17 @@ final class TableDraft {
         added.addAll(statement.constraints());
     }
 
-    /** Adds the columns of a query, without lengths and constraints. {@code names} rename the first ones. */
+    /** Adds the columns of a query, without constraints. {@code names} rename the first ones. */
     void addResult(Prepared query, Object[] parameters, List<String> names) {
         Iterator<String> types = plans.declaredTypes(query, parameters).iterator();
         for (Column column : renamed(query.columns(), names)) {
             Field field = addField(column.label(), column);
-            field.setColumn(field.column.id(), 0,
-                    plans.columnRules().scale(column.type(), 0, ""), true);
             // Concurrent DDL can remove a column before the query is planned again.
             String declared = types.hasNext() ? types.next() : "";
-            if (!declared.isEmpty()) {
-                plans.columnRules().warnOfDroppedModifier(field.label, declared);
+            if (declared.isEmpty()) {
+                field.setColumn(field.column.id(), 0, plans.columnRules().scale(column.type(), 0, ""), true);
+            } else {
+                setType(field, typesOf(List.of(ColumnRules.cast(null, declared))).getFirst(), declared);
             }
         }
     }
@@ -236,8 +233,7 @@ final class TableDraft {
                                         () -> plans.position(holder, column))
                                 : sequence.restartedAt(sequence.start()));
             } else if (sharesDefault) {
-                setDefault(field, original.initial());
-                field.dialect = original.dialect();
+                setDefault(field, original.initial(), Objects.requireNonNullElse(original.dialect(), Dialect.POSTGRESQL));
             }
             field.column = field.column.withRemarks(like.withComments() ? model.columns().get(i).remarks() : "");
         }
@@ -247,7 +243,8 @@ final class TableDraft {
     private void addColumns(List<RelationStatement.ColumnSpec> specs) {
         List<Column> types = specs.isEmpty()
                 ? List.of()
-                : typesOf(specs.stream().map(spec -> cast(spec.initial(), spec.type())).toList());
+                : typesOf(specs.stream().map(spec -> ColumnRules.cast(spec.dialect() == null ? spec.initial() : null,
+                        spec.type())).toList());
         for (int i = 0; i < specs.size(); i++) {
             RelationStatement.ColumnSpec spec = specs.get(i);
             Field field = addField(spec.name(), types.get(i));
@@ -257,9 +254,9 @@ final class TableDraft {
             if (spec.sequence() != null) {
                 addSequence(field, spec.sequence());
             } else {
-                setDefault(field, spec.initial());
+                setDefault(field, spec.initial(), spec.dialect());
             }
-            field.source = converted(field.initial, ColumnRules.storedType(spec.type(), field.column),
+            field.source = ColumnRules.converted(field.initial, ColumnRules.storedType(spec.type(), field.column),
                     field.column.id());
             field.needsDefault = field.initial != null;
             added.addAll(spec.constraints());
@@ -278,7 +275,7 @@ final class TableDraft {
                 .orElseGet(() -> plans.columnRules().scale(type.type(), type.scale(), declared));
         boolean bounded = type.type() == Column.Type.VARCHAR || type.type() == Column.Type.DECIMAL;
         field.setColumn(ColumnRules.storable(type), bounded ? type.precision() : 0, scale, field.column.nullable());
-        field.column = field.column.withChar(isChar(declared) && plans.columnRules().keepsChar());
+        field.column = field.column.withChar(ColumnRules.isChar(declared));
         EnumType labels = type.enumName().isEmpty() ? null : plans.enumType(type.enumName());
         if (labels != null && type.type().element() != null) {
             throw SqlState.NOT_SUPPORTED.failure("a table cannot store an array of enum " + labels.name())
@@ -335,7 +332,7 @@ final class TableDraft {
         field.initial = StoredText.sequenceOf(field.initial) == null ? field.initial : null;
     }
 
-    private void setDefault(Field field, @Nullable String expression) {
+    private void setDefault(Field field, @Nullable String expression, @Nullable Dialect given) {
         String drawn = temporary ? null : StoredText.sequenceOf(expression);
         if (drawn != null && (field.sequence == null || !field.sequence.name().equals(drawn))) {
             throw SqlState.NOT_SUPPORTED.failure("a default can call nextval only for the sequence of its own column")
@@ -349,29 +346,11 @@ final class TableDraft {
         if (!temporary) {
             StatementRelations.requireSelfContained(expression, "a DEFAULT expression");
         }
-        field.initial = plans.columnRules().pinnedDefault(
-                plans.constantsOfDefault(ExpressionText.withConstants(expression, List.of()), field.column, null));
-        field.dialect = StoredText.ofExpression(field.initial).isPlainLiteral()
-                ? null
-                : plans.recordedDialect();
-    }
-
-    /** A line break ends a comment in the expression. */
-    private static String cast(@Nullable String expression, String type) {
-        return "CAST((" + Objects.requireNonNullElse(expression, "NULL") + "\n) AS "
-                + (isChar(type) ? "varchar" + type.substring(RelationStatement.CHAR_TYPE.length()) : type) + ")";
-    }
-
-    /** Returns whether a declared type is CHAR(n). Its values are computed as VARCHAR(n), and the table pads them. */
-    private static boolean isChar(String type) {
-        return type.split("[(\\[]", -1)[0].equals(RelationStatement.CHAR_TYPE);
-    }
-
-    /** A cast would cut a text that is too long, whereas the table rejects it. */
-    private static String converted(@Nullable String expression, String type, Column.Type id) {
-        return TEXTS.contains(id) && expression != null
-                ? cast(Assignments.UNPADDED + "((" + expression + "\n))", "text")
-                : cast(expression, type);
+        Dialect dialect = plans.recordedDialect(given, expression);
+        field.initial = plans.columnRules().pinned(
+                plans.constantsOfDefault(ExpressionText.withConstants(expression, List.of()), field.column, dialect),
+                given != null);
+        field.dialect = StoredText.ofExpression(field.initial).isPlainLiteral() ? null : dialect;
     }
 
     /** The planner resolves the types and checks the defaults. */
@@ -386,7 +365,9 @@ final class TableDraft {
     void apply(Alteration alteration) {
         switch (alteration) {
             case Alteration.AddColumn add -> {
-                if (find(add.column().name()) == null) {
+                if (add.column().dialect() != null) {
+                    throw SqlState.NOT_SUPPORTED.failure("the default of an added column cannot name a dialect");
+                } else if (find(add.column().name()) == null) {
                     addColumns(List.of(add.column()));
                 } else if (!add.ifNotExists()) {
                     requireNewColumn(add.column().name());
@@ -414,8 +395,8 @@ final class TableDraft {
             case Alteration.SetNotNull set -> setNotNull(require(set.column()), set.notNull());
             case Alteration.SetDefault set -> {
                 Field field = temporary ? require(set.column()) : requireNoIdentity(require(set.column()));
-                typesOf(List.of(cast(set.expression(), "text")));
-                setDefault(field, set.expression());
+                typesOf(List.of(ColumnRules.cast(set.dialect() == null ? set.expression() : null, "text")));
+                setDefault(field, set.expression(), set.dialect());
                 newDefaults.add(field.label);
             }
             case Alteration.SetType set -> changeType(require(set.column()), set);
@@ -485,7 +466,7 @@ final class TableDraft {
     private void changeType(Field field, Alteration.SetType set) {
         TableColumn old = field.column;
         List<TableColumn> oldColumns = fields.stream().map(each -> each.column).toList();
-        setType(field, typesOf(List.of(cast(null, set.type()))).getFirst(), set.type());
+        setType(field, typesOf(List.of(ColumnRules.cast(null, set.type()))).getFirst(), set.type());
         TableColumn now = field.column;
         if (!IndexPredicate.comparesAlike(old, now)) {
             constraints.requireNotCompared(fields.indexOf(field), label, oldColumns);
@@ -502,7 +483,7 @@ final class TableDraft {
             field.initial = field.initial + "::" + PostgresType.of(old.id()).sqlName();
             field.dialect = Dialect.POSTGRESQL;
         }
-        boolean keepsValues = (old.id() == now.id() || (TEXTS.contains(old.id()) && TEXTS.contains(now.id())))
+        boolean keepsValues = (old.id() == now.id() || (ColumnRules.TEXTS.contains(old.id()) && ColumnRules.TEXTS.contains(now.id())))
                 && (now.precision() <= 0
                         || (old.precision() > 0 && now.precision() >= old.precision() && now.scale() == old.scale()));
         convertsRows |= set.using() != null || !keepsValues || now.hasExactTimes() != old.hasExactTimes()
@@ -514,7 +495,7 @@ final class TableDraft {
                 newDefaults.add(field.label);
             }
         }
-        field.source = converted(Objects.requireNonNullElse(set.using(), field.source),
+        field.source = ColumnRules.converted(Objects.requireNonNullElse(set.using(), field.source),
                 now.hasPackedModifier() ? ColumnRules.storedType(set.type(), now) : set.type(), now.id());
         SequenceDefinition sequence = field.sequence;
         if (sequence != null && (field.identity != Identity.NONE || (SequenceDefinition.TYPES.contains(old.id())
@@ -665,12 +646,12 @@ final class TableDraft {
                         field.sequence == null ? null : field.sequence.ownedBy(lower(label), field.sequence.name()),
                         field.initial == null ? null : field.dialect))
                         .toList(),
-                constraints.indexes(label, columns), constraints.checks(names), onCommit, nextId,
+                constraints.indexes(label, columns), constraints.checks(names).stream().map(this::recorded).toList(), onCommit, nextId,
                 constraints.references(names), null);
         String alone = qualified(table);
         unverifiedChecks(table).forEach(
                 check -> plans.validate("SELECT 1 FROM " + alone + " WHERE (" + check.expression() + "\n)", table,
-                        check.dialect()));
+                        plans.plannedDialect(check.dialect(), check.expression())));
         for (TableDefinition.Check check : table.checks()) {
             if (before != null && retypedChecks.contains(check.name()) && !constraints.isNew(check.name())
                     && before.columnNames().containsAll(check.columns().stream().map(names::get).toList())) {
@@ -680,16 +661,22 @@ final class TableDraft {
         }
         newDefaults.stream().filter(column -> !temporary && find(column) != null).forEach(
                 column -> plans.validate("UPDATE " + alone + " SET " + CopyStatement.quoted(column) + " = DEFAULT",
-                        table, null));
+                        table, Dialect.POSTGRESQL));
         return table.with(columns, table.fields(), table.checks().stream()
-                .map(check -> constraints.isNew(check.name()) && check.dialect() == null ? pinned(check, table) : check)
+                .map(check -> constraints.isNew(check.name()) ? pinned(check, table) : check)
                 .toList());
     }
 
     /** Returns a new check in a form that means the same in every session. */
     private TableDefinition.Check pinned(TableDefinition.Check check, TableDefinition table) {
         return new TableDefinition.Check(check.name(),
-                plans.columnRules().pinnedCheck(plans.constantsOfCheck(check, table)),
-                check.columns(), plans.recordedDialect());
+                plans.columnRules().pinned(plans.constantsOfCheck(check, table), false), check.columns(), check.dialect());
+    }
+
+    private TableDefinition.Check recorded(TableDefinition.Check check) {
+        return !constraints.isNew(check.name())
+                ? check
+                : new TableDefinition.Check(check.name(), check.expression(), check.columns(),
+                        plans.recordedDialect(check.dialect(), check.expression()));
     }
 }

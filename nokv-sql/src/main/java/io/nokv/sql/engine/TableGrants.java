@@ -44,8 +44,7 @@ record TableGrants(SessionContext context, DefinitionRun run) {
         if (statement.grant()) {
             warnOfUsersWithoutAccess(mount, statement.users());
         }
-        if (statement.names().isEmpty() && (statement.privileges() & StoredTable.SELECT) != 0
-                && context.rules().isPostgresMode()) {
+        if (statement.names().isEmpty() && (statement.privileges() & StoredTable.SELECT) != 0) {
             run.views().stored().forEach(view -> changeReaders(view, statement));
         }
     }

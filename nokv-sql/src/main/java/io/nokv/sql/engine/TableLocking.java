@@ -12,7 +12,7 @@ import io.nokv.sql.parse.RelationStatement;
 import java.util.List;
 import java.util.Objects;
 
-/** The execution of LOCK TABLE. The readers' modes hold off DDL in PostgreSQL mode, and otherwise only check that the table exists. */
+/** The execution of LOCK TABLE. The readers' modes hold off DDL. */
 record TableLocking(SessionContext context, SessionPlans plans, DefinitionRun run) {
     private static final int MODIFY = StoredTable.UPDATE | StoredTable.DELETE | StoredTable.TRUNCATE;
 
@@ -29,8 +29,7 @@ record TableLocking(SessionContext context, SessionPlans plans, DefinitionRun ru
         SessionTransaction transaction = context.transaction;
         // A reader that keeps its snapshot needs no lock, because it sees no later DDL.
         boolean protectsReader = isOfReaders(mode) && context.isReadCommitted() && transaction.readsLatest();
-        if ((isOfReaders(mode) && !context.rules().isPostgresMode())
-                || (!isAboveRowExclusive(mode) && transaction.isReadOnly() && !protectsReader)) {
+        if (!isAboveRowExclusive(mode) && transaction.isReadOnly() && !protectsReader) {
             return;
         }
         if (!isOfReaders(mode)) {
@@ -70,7 +69,7 @@ record TableLocking(SessionContext context, SessionPlans plans, DefinitionRun ru
                             + "\" in a mode that blocks other sessions")
                     .withHint("use SELECT ... FOR UPDATE, or an advisory lock");
         }
-        if (table == null && context.rules().isPostgresMode()) {
+        if (table == null) {
             // The lock of a view applies to its tables.
             plans.prepare("SELECT 1 FROM " + request.written(), List.of()).tables()
                     .forEachRead(source -> lock(

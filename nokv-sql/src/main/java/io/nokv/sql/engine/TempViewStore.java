@@ -37,10 +37,4 @@ record TempViewStore(TempTables temporary, SessionPlans plans, SessionChanges ch
     public String describe(String name) {
         return "view " + name;
     }
-
-    @Override
-    public boolean blocksConversions() {
-        // The statement may have committed already.
-        return false;
-    }
 }

@@ -1,5 +1,6 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.TableWriter;
 import io.nokv.fsmeta.api.RowLockRequest;
 import io.nokv.sql.catalog.ViewCodec;
@@ -48,6 +49,9 @@ record ViewCommands(StoredViewDefinitions views, SessionPlans plans, DefinitionR
         }
         try {
             ViewDefinition bound = plans.viewDefiner().define(view, old);
+            if (Objects.requireNonNull(bound.dialect()).namesRegexRules()) {
+                run.writer(views.mount()).require(FormatFeature.OWN_REGEX_RULES);
+            }
             lockSources(bound);
             views.put(bound, view.orReplace());
         } catch (NamespaceException e) {

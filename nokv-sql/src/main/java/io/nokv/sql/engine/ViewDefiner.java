@@ -1,15 +1,15 @@
 package io.nokv.sql.engine;
 
 import io.nokv.sql.api.Column;
-import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.ViewDefinition;
-import io.nokv.sql.catalog.ViewSource;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.parse.ColumnResolver;
 import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.syntax.StoredText;
 import io.nokv.sql.parse.syntax.ViewBinder;
 import io.nokv.sql.relation.StatementRelations;
+import io.nokv.sql.type.Dialect;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.calcite.sql.SqlIdentifier;
 import org.jspecify.annotations.Nullable;
 
 /** The validation and binding of a new stored or temporary view. */
@@ -32,25 +33,57 @@ record ViewDefiner(SessionContext context, SessionPlans plans) {
     ViewDefinition define(RelationStatement.CreateView statement, @Nullable ViewDefinition old) {
         String name = statement.name();
         StatementRelations.requireNoEffects(statement.query());
-        Prepared query = plans.prepareView(statement.query(), statement.temporary(), statement.dialect());
-        if (!statement.temporary() && query.views().containsKey(name)) {
+        Dialect dialect = plans.recordedDialect(statement.dialect(), statement.query());
+        StatementRelations read = plans.relations(statement.temporary());
+        // A dump turns this setting off, and its views keep the meaning that they were stored with.
+        boolean isDumped = "off".equals(context.state().values().get("check_function_bodies"));
+        List<Column> results = plan(statement.query(), dialect, isDumped ? read.forStoredQuery() : read);
+        if (!isDumped) {
+            read.comparedValues().requireValidConstants(statement.query(), !read.usedViews().isEmpty());
+        }
+        String query = isDumped ? statement.query() : qualified(statement, dialect, read.contestedNames());
+        if (!statement.temporary() && read.usedViews().containsKey(name)) {
             throw SqlState.INVALID_TABLE_DEFINITION.failure(
                     "view " + name + " would refer to itself; remove the circular reference from its definition");
         }
-        boolean keepsCase = plans.searchPath() != SearchPath.SHARED;
-        List<Column> columns = TableDraft.renamed(query.columns(), statement.columns()).stream()
-                .map(column -> new Column(keepsCase ? column.label() : TableDraft.lower(column.label()), name,
+        List<Column> columns = TableDraft.renamed(results, statement.columns()).stream()
+                .map(column -> new Column(column.label(), name,
                         column.type(), 0, 0, true, ""))
                 .toList();
-        String label = old == null ? keepsCase ? statement.label() : "" : old.hasLabel() ? old.label() : "";
+        String label = old == null ? statement.label() : old.hasLabel() ? old.label() : "";
         StatementRelations relations = plans.relations(statement.temporary());
         Function<String, ViewDefinition> bind = text -> new ViewDefinition(name,
                 old == null ? columns : extended(old, columns), text,
-                new ViewDefinition.Binding(label, query.dialect(),
-                        sources(new ViewDefinition(name, columns, text, null), query, relations)));
+                new ViewDefinition.Binding(label, dialect,
+                        ViewBinder.bind(new ViewDefinition(name, columns, text, null), relations::shape,
+                                plans.searchPath()).sources()));
         // A source includes the argument of its AS OF, so the final text is bound again.
-        return bind.apply(plans.constantsOfView(bind.apply(statement.query()), relations)
+        return bind.apply(plans.constantsOfView(bind.apply(query), relations)
                 .withFixedTimes(context.state().zone(), OptionalLong.empty()));
+    }
+
+    private List<Column> plan(String query, Dialect recorded, StatementRelations relations) {
+        return context.engine.plans().columns(query, plans.plannedDialect(recorded, query), relations,
+                context.active::isEnding);
+    }
+
+    /** Returns the query in a form that means the same by the rule of stored views. See {@link ColumnResolver}. */
+    private String qualified(RelationStatement.CreateView statement, Dialect dialect, List<SqlIdentifier> contested) {
+        if (contested.isEmpty()) {
+            return statement.query();
+        }
+        String query = StoredText.ofQuery(statement.query()).withTables(contested);
+        SqlIdentifier remaining = contested.stream().filter(SqlIdentifier::isSimple).findFirst().orElseGet(() -> {
+            StatementRelations check = plans.relations(statement.temporary());
+            plan(query, dialect, check);
+            return check.contestedNames().stream().findFirst().orElse(null);
+        });
+        if (remaining != null) {
+            throw SqlState.AMBIGUOUS_COLUMN
+                    .failure("column reference \"" + remaining.names.getLast() + "\" is ambiguous in a view")
+                    .withHint("give its table an alias, and write that alias before the column");
+        }
+        return query;
     }
 
     /**
@@ -85,14 +118,6 @@ record ViewDefiner(SessionContext context, SessionPlans plans) {
                     .withHint("replace the view's query first");
         }
         return renamed;
-    }
-
-    /** Outside PostgreSQL mode, {@code nokv.changes} means a view of that name only if the user has accepted it. */
-    private List<ViewSource> sources(ViewDefinition view, Prepared query, StatementRelations relations) {
-        return ViewBinder.bind(view, relations::shape, plans.searchPath()).sources().stream()
-                .filter(source -> !source.reference().schema().equals("nokv")
-                        || query.acceptedNames().getOrDefault(source.current(), true))
-                .toList();
     }
 
     /** Returns the columns of a replaced view, followed by the new ones. */

@@ -45,8 +45,7 @@ public final class Execution implements Frame, AutoCloseable {
      * @param client the client's connection; null in a fragment, and for a caller within the server
      * @param sessions null in a fragment
      */
-    public record Terms(String mount, String user, ZoneId zone, boolean ofPostgres, boolean isPostgresMode,
-            BooleanSupplier usesRe2, long timeoutNanos,
+    public record Terms(String mount, String user, ZoneId zone, boolean ofPostgres, long timeoutNanos,
             MemoryPool memory,
             EffectScope effectScope, int longScan, Supplier<Topology> topology,
             Map<String, String> settings,
@@ -296,16 +295,6 @@ public final class Execution implements Frame, AutoCloseable {
     @Override
     public long statementMillis() {
         return statementMillis;
-    }
-
-    @Override
-    public boolean usesRe2() {
-        return terms.usesRe2().getAsBoolean();
-    }
-
-    @Override
-    public boolean isPostgresMode() {
-        return terms.isPostgresMode();
     }
 
     @Override

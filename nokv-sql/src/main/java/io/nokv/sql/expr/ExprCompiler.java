@@ -183,10 +183,7 @@ public final class ExprCompiler {
                 return (_, frame) -> frame.mount();
             }
             case "CURRENT_SCHEMA" -> {
-                return (_, frame) -> {
-                    String schema = frame.isPostgresMode() ? Catalog.PUBLIC : Catalog.SCHEMA;
-                    return frame.isOfPostgres() ? schema.toLowerCase(java.util.Locale.ROOT) : schema;
-                };
+                return (_, frame) -> frame.isOfPostgres() ? "public" : Catalog.PUBLIC;
             }
             default -> {
             }

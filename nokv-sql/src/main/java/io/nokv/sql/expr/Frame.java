@@ -30,7 +30,8 @@ public interface Frame extends MatchContext {
         return nowMillis();
     }
 
-    boolean isPostgresMode();
+    /** Fails if the result of an expression cannot be a time with microseconds. */
+    default void requireMicros() {}
 
     /** Returns the current time, which advances during the statement. */
     default long clockMillis() {

@@ -1,24 +1,29 @@
 package io.nokv.sql.expr;
 
+import io.nokv.sql.type.Dialect;
+
 /** The statement that evaluates a regular expression. */
 public interface MatchContext {
     /** Fails if the statement was cancelled, or its time is over. Long work calls it regularly. */
     void tick();
 
     /** Returns whether regular expressions have the rules of release 0.6.0 instead of those of their dialect. */
-    boolean usesRe2();
+    default boolean usesRe2() {
+        return false;
+    }
 
-    /** Returns a context with the rules of the dialect. */
-    static MatchContext of(Runnable checkPoint) {
-        return new MatchContext() {
+    /** Returns the context for an expression that is planned in a dialect. */
+    default MatchContext in(Dialect dialect) {
+        MatchContext statement = this;
+        return !dialect.usesRe2() ? this : new MatchContext() {
             @Override
             public void tick() {
-                checkPoint.run();
+                statement.tick();
             }
 
             @Override
             public boolean usesRe2() {
-                return false;
+                return true;
             }
         };
     }

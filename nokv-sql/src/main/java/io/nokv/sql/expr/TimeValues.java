@@ -79,22 +79,25 @@ public final class TimeValues {
         return shift(wall, millis -> LocalTimes.ofWall(millis, zone));
     }
 
-    /** Rounds a time, or each element of an array, to microseconds in PostgreSQL mode. Otherwise it cuts it to milliseconds. */
-    public static Object limit(Column.Type type, Object value, boolean postgresMode) {
-        if (postgresMode && value instanceof BigDecimal exact && exact.scale() <= 3) {
-            return value;
-        }
-        return !hasFraction(value)
+    /** Rounds a time, or each element of an array, to microseconds. */
+    public static Object toMicros(Column.Type type, Object value) {
+        return !hasFraction(value) || (value instanceof BigDecimal exact && exact.scale() <= 3)
                 ? value
-                : map(type, value,
-                        exact -> postgresMode
-                                ? exact.setScale(3, RoundingMode.HALF_EVEN)
-                                : exact.setScale(0, RoundingMode.FLOOR));
+                : map(type, value, exact -> exact.setScale(3, RoundingMode.HALF_EVEN));
     }
 
-    /** Reads the mode only if the result depends on it, so that the planner can evaluate all other constants. */
+    /** Cuts a time, or each element of an array, to milliseconds. */
+    public static Object toMillis(Column.Type type, Object value) {
+        return hasFraction(value) ? map(type, value, exact -> exact.setScale(0, RoundingMode.FLOOR)) : value;
+    }
+
+    /** Rounds the result of an expression to microseconds if it is a time. */
     public static Object limit(Column.Type type, Object value, Frame frame) {
-        return type.hasTimes() && hasFraction(value) ? limit(type, value, frame.isPostgresMode()) : value;
+        if (!type.hasTimes() || !hasFraction(value)) {
+            return value;
+        }
+        frame.requireMicros();
+        return toMicros(type, value);
     }
 
     /** Rounds to some digits of a second. As in PostgreSQL, a timestamp's tie rounds away from the year 2000. */

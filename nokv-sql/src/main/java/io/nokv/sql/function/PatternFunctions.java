@@ -60,7 +60,7 @@ final class PatternFunctions {
                 Resolution.Builder.of(new Computed(name, false, (_, operands) -> {
                     Patterns.Cache cache = new Patterns.Cache(table.dialect());
                     return Computed.strict(operands,
-                            (values, frame) -> body.apply(cache, frame,
+                            (values, frame) -> body.apply(cache, table.matchContext(frame),
                                     Arrays.copyOf(values, arity, String[].class)));
                 })));
         table.add(name, result == VARCHAR ? signature : signature.asTotal());

@@ -1,7 +1,6 @@
 package io.nokv.sql.jsonpath;
 
 import io.nokv.sql.api.SqlFailure;
-import io.nokv.sql.expr.MatchContext;
 import io.nokv.sql.expr.Patterns;
 import io.nokv.sql.json.JsonValue.Kind;
 import io.nokv.sql.json.Jsonb;
@@ -84,7 +83,7 @@ final class Predicates {
     static Condition likeRegex(Path text, String pattern, String flags) {
         Patterns.Cache cache = new Patterns.Cache(Dialect.POSTGRESQL);
         // An invalid pattern must fail now, because a condition would suppress the error.
-        cache.matches(MatchContext.of(() -> {}), "", pattern, flags);
+        cache.matches(() -> {}, "", pattern, flags);
         return (context,
                 current) -> anyPair(text, (_, _, out) -> out.accept(Jsonb.NULL), (a, _) -> a.kind() == Kind.STRING
                         ? Patterns.isFound(cache, context.statement(), (String) a.as(Kind.STRING), pattern, flags)

@@ -61,10 +61,8 @@ public final class LockRows implements Operator {
         for (Target target : targets) {
             if (target.table != null) {
                 x.views().current().tables(target.table.mount()).require(target.table.table(), StoredTable.UPDATE);
-                if (x.isPostgresMode()) {
-                    StatementLocks.of(x).lockDefinition(x, target.table.mount(), target.table.table(), Mode.WRITE,
-                            target.policy == Policy.SKIP ? Policy.WAIT : target.policy);
-                }
+                StatementLocks.of(x).lockDefinition(x, target.table.mount(), target.table.table(), Mode.WRITE,
+                        target.policy == Policy.SKIP ? Policy.WAIT : target.policy);
             }
         }
         long dropped = offset == null ? 0 : RowOperators.count(offset.eval(null, x), "OFFSET");

@@ -108,11 +108,6 @@ public final class StatementLocks {
         return lockedExclusively;
     }
 
-    /** Returns whether a locking clause has locked a row. */
-    public boolean hasLockedRow() {
-        return decided.containsValue(true);
-    }
-
     /** Returns true if the statement has locked the row, false if it has skipped it, and otherwise null. */
     @Nullable
     Boolean decision(Request key) {

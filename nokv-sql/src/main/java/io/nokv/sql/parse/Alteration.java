@@ -3,6 +3,7 @@ package io.nokv.sql.parse;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.sql.catalog.SequenceOptions;
 import io.nokv.sql.catalog.TableDefinition;
+import io.nokv.sql.type.Dialect;
 import org.jspecify.annotations.Nullable;
 
 /** One action of ALTER TABLE. Names are spelled as they were quoted, and types and expressions are text. */
@@ -24,7 +25,7 @@ public sealed interface Alteration {
     record SetNotNull(String column, boolean notNull) implements Alteration {}
 
     /** SET DEFAULT, or without an expression DROP DEFAULT. */
-    record SetDefault(String column, @Nullable String expression) implements Alteration {}
+    record SetDefault(String column, @Nullable String expression, @Nullable Dialect dialect) implements Alteration {}
 
     record SetType(String column, String type, @Nullable String using) implements Alteration {}
 

@@ -1,9 +1,7 @@
 package io.nokv.sql.parse;
 
 import io.nokv.sql.api.Column;
-import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.catalog.Catalog;
-import io.nokv.sql.catalog.CompetingColumns;
 import io.nokv.sql.catalog.ContentColumn;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.SourceColumn;
@@ -14,22 +12,21 @@ import io.nokv.sql.type.Dialect;
 import io.nokv.sql.typing.TypedCall;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.calcite.rel.type.RelDataTypeField;
-import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlIdentifier;
-import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
-import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlSelect;
+import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.SqlWithItem;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
@@ -46,9 +43,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  * <li>Among the tables of one FROM clause, an ordinary column takes precedence.
- * <li>If no query has an ordinary column, the name means the innermost system column.
- * <li>If an outer query has one, the name means that column. It has then passed over a table, which is {@linkplain #passedOver reported}.
+ * <li>Otherwise a system column of these tables takes precedence over the columns of outer queries.
  * </ol>
+ *
+ * <p>The stored text of a view has the rule of release 0.9.0 instead, in which a system column yields to an ordinary
+ * column of an outer query. A new view is stored with its {@linkplain #contested contested names} qualified, so both
+ * rules give it the same meaning, and a system column of a later release cannot change that meaning.
  */
 public final class ColumnResolver {
     private static final Set<String> SYSTEM_NAMES = Stream
@@ -58,68 +58,43 @@ public final class ColumnResolver {
                             .filter(TableColumn::isSystem))
             .map(TableColumn::name).collect(Collectors.toUnmodifiableSet());
 
-    private static final Set<SqlKind> COMPARISONS = Set.of(SqlKind.IN, SqlKind.NOT_IN, SqlKind.SOME, SqlKind.ALL);
+    private static final Pattern SYSTEM_NAME = Pattern.compile("(?i)\\b(" + String.join("|", SYSTEM_NAMES) + ")\\b");
+    private static final Pattern QUERY = Pattern.compile("(?i)\\b(select|values)\\b");
 
-    /** A name that means a column of the table {@code outer}, although the table {@code inner} is nearer and has a system column of that name. */
-    public record PassedOver(SqlIdentifier name, String inner, String outer) {
-        public SqlFailure failure() {
-            String column = name.getSimple().toLowerCase(Locale.ROOT);
-            return SqlState.AMBIGUOUS_COLUMN.failure("column reference \"" + column + "\" is ambiguous", name)
-                    .withHint("write " + inner + "." + column + " for the system column of the subquery, or " + outer
-                            + "." + column + " for the column of the outer query");
+    private final boolean isStoredQuery;
+    private final Map<SqlParserPos, SqlIdentifier> contested = new LinkedHashMap<>();
+
+    /** The scope of the query that reads the view which is being validated, or null. The view's names cannot see it. */
+    private @Nullable SqlValidatorScope aroundView;
+
+    /** @param isStoredQuery whether the whole query is the stored text of a view */
+    public ColumnResolver(boolean isStoredQuery) {
+        this.isStoredQuery = isStoredQuery;
+    }
+
+    /** Runs the validation of a view that a query reads in a scope. */
+    void inView(SqlValidatorScope around, Runnable validation) {
+        SqlValidatorScope outer = aroundView;
+        aroundView = around;
+        try {
+            validation.run();
+        } finally {
+            aroundView = outer;
         }
     }
 
-    private record SystemColumn(SqlValidatorNamespace table, String name) {}
-
-    private final Map<SystemColumn, PassedOver> skipped = new LinkedHashMap<>();
-    private final Set<SystemColumn> qualified = new HashSet<>();
-    /** The names that are the only column in an item of a select list. */
-    private final Set<SqlParserPos> selected = new HashSet<>();
-    /** The names in the select lists of the subqueries of IN, ANY and ALL. */
-    private final Set<SqlParserPos> compared = new HashSet<>();
-    private @Nullable PassedOver selectedOuter;
-
-    /**
-     * Returns the first name that has passed over a system column, or null. A subquery that also names that column with its table, as in
-     * {@code f.checksum = checksum}, distinguishes the two, unless it selects a value of the bare name alone.
-     * Requires that the whole query is validated.
-     */
-    public @Nullable PassedOver passedOver() {
-        return selectedOuter != null
-                ? selectedOuter
-                : skipped.entrySet().stream().filter(each -> !qualified.contains(each.getKey()))
-                        .map(Map.Entry::getValue)
-                        .findFirst().orElse(null);
+    /** Returns whether a query can have {@link #contested} names. It may return true for a query that has none. */
+    public static boolean mayBeContested(String query) {
+        return QUERY.matcher(query).results().count() > 1 && SYSTEM_NAME.matcher(query).find();
     }
 
     /**
-     * Notes the subqueries of IN, ANY and ALL in a statement, before it is validated. If one selects only an outer column, the comparison holds for
-     * every row, so even a system column that does not compete is reported.
+     * Returns the names outside views for which both a system column and an ordinary column of an outer query are in
+     * scope. Each has its original position, and the alias of the table that it means. The alias is missing if the text
+     * cannot name that table.
      */
-    public void findComparisons(@Nullable SqlNode node) {
-        if (node instanceof SqlNodeList list) {
-            list.forEach(this::findComparisons);
-        } else if (node instanceof SqlCall call) {
-            if (call.isA(COMPARISONS)) {
-                markCompared(call.getOperandList().getLast());
-            }
-            call.getOperandList().forEach(this::findComparisons);
-        }
-    }
-
-    private void markCompared(@Nullable SqlNode query) {
-        if (query instanceof SqlSelect select) {
-            SystemColumnRewriter.namesIn(select.getSelectList())
-                    .forEach(name -> compared.add(name.getParserPosition()));
-        } else if (query instanceof SqlCall call && call.isA(SqlKind.QUERY)) {
-            call.getOperandList().forEach(this::markCompared);
-        }
-    }
-
-    /** Notes, before it is resolved, that a name is the only column in an item of a select list. */
-    void markSelected(SqlIdentifier name) {
-        selected.add(name.getParserPosition());
+    public Collection<SqlIdentifier> contested() {
+        return contested.values();
     }
 
     /** Returns the value of the system column that a name means, or null if it means an ordinary column or nothing. */
@@ -136,63 +111,65 @@ public final class ColumnResolver {
         if (table == null || has(table, column) || !hasSystem(table, column)) {
             return null;
         }
-        qualified.add(new SystemColumn(table, column));
         return value(name.names.getFirst(), column, name);
     }
 
-    private @Nullable SqlNode search(SqlIdentifier name, String column, SqlValidatorScope innermost) {
-        List<List<SqlValidatorNamespace>> owners = new ArrayList<>();
-        for (SqlValidatorScope scope = innermost; scope instanceof DelegatingScope level; scope = level.getParent()) {
-            List<SqlValidatorNamespace> tables = scope instanceof ListScope from ? from.getChildren() : List.of();
-            for (SqlValidatorNamespace table : tables) {
-                if (has(table, column)) {
-                    owners.stream().flatMap(List::stream).filter(inner -> !tables.contains(inner))
-                            .forEach(inner -> passOver(name, new SystemColumn(inner, column), table, innermost));
-                    return null;
-                }
-            }
-            owners.add(tables.stream().filter(table -> hasSystem(table, column)).toList());
+    /** Fails with 42702 if a name that cannot be a system column, such as an argument in FROM, would pass over one. */
+    void rejectPassedOver(SqlIdentifier name, SqlValidatorScope scope) {
+        if (systemColumn(name, scope) != null && Dialect.ofView() == null
+                && contested.containsKey(name.getParserPosition())) {
+            throw SqlState.AMBIGUOUS_COLUMN.failure("column reference \"" + name + "\" is ambiguous", name)
+                    .withHint("name the table of the outer query, or select the system column in a subquery");
         }
-        List<SqlValidatorNamespace> nearest = owners.stream().filter(level -> !level.isEmpty()).findFirst()
-                .orElse(List.of());
+    }
+
+    private @Nullable SqlNode search(SqlIdentifier name, String column, SqlValidatorScope innermost) {
+        List<SqlValidatorNamespace> nearest = List.of();
+        List<SqlValidatorNamespace> ordinary = List.of();
+        for (SqlValidatorScope scope = innermost; ordinary.isEmpty() && scope instanceof DelegatingScope level
+                && !scope.equals(aroundView); scope = level.getParent()) {
+            List<SqlValidatorNamespace> tables = scope instanceof ListScope from ? from.getChildren() : List.of();
+            ordinary = tables.stream().filter(table -> has(table, column)).toList();
+            if (!ordinary.isEmpty()) {
+                // The scope of a join has some of the tables of its own FROM clause.
+                nearest = nearest.stream().filter(table -> !tables.contains(table)).toList();
+            } else if (nearest.isEmpty()) {
+                nearest = tables.stream().filter(table -> hasSystem(table, column)).toList();
+            }
+        }
+        if (!nearest.isEmpty() && !ordinary.isEmpty()) {
+            boolean yields = isStoredQuery || Dialect.ofView() != null;
+            if (Dialect.ofView() == null) {
+                noteContested(name, yields ? ordinary : nearest, innermost);
+            }
+            if (yields) {
+                return null;
+            }
+        }
         if (nearest.size() > 1) {
             throw SqlState.AMBIGUOUS_COLUMN.failure("column reference \"" + column + "\" is ambiguous", name);
         }
         if (nearest.isEmpty()) {
             return null;
         }
-        // An inner table with the same alias would capture the qualified name.
         String alias = alias(nearest.getFirst(), innermost);
-        return nearest.getFirst().equals(table(alias, innermost)) ? value(alias, column, name) : null;
+        if (nearest.getFirst().equals(table(alias, innermost))) {
+            return value(alias, column, name);
+        }
+        if (!ordinary.isEmpty()) {
+            throw SqlState.AMBIGUOUS_COLUMN.failure("column reference \"" + column + "\" is ambiguous", name)
+                    .withHint("give the tables named " + alias + " different aliases");
+        }
+        // An inner table with the same alias would capture the qualified name.
+        return null;
     }
 
-    /** A stored view keeps its rows, so its names are not reported. */
-    private void passOver(SqlIdentifier name, SystemColumn inner, SqlValidatorNamespace outer,
-            SqlValidatorScope scope) {
-        boolean isCompared = compared.contains(name.getParserPosition()) && selected.contains(name.getParserPosition());
-        if (Dialect.ofView() == null
-                && (isCompared || CompetingColumns.of(relationOf(inner.table, inner.name)).contains(inner.name))) {
-            PassedOver found = new PassedOver(SqlNode.clone(name), alias(inner.table, scope), alias(outer, scope));
-            skipped.putIfAbsent(inner, found);
-            selectedOuter = selected.contains(name.getParserPosition()) ? found : selectedOuter;
-        }
-    }
-
-    /** Returns the name of the built-in table or function from which a system column comes. */
-    private static String relationOf(SqlValidatorNamespace table, String column) {
-        SqlValidatorTable stored = table.getTable();
-        if (SourceColumn.isLookedUp(column)) {
-            return NamespaceTable.FILES.tableName();
-        } else if (stored != null) {
-            return stored.getQualifiedName().getLast().toLowerCase(Locale.ROOT);
-        }
-        SqlNode item = table.getEnclosingNode();
-        while (item instanceof SqlCall call && !(call.getOperator() instanceof FunctionOperator)) {
-            item = call instanceof SqlSelect select ? select.getFrom() : call.operand(0);
-        }
-        return (item instanceof SqlCall function
-                ? function.getOperator().getName()
-                : item instanceof SqlIdentifier name ? name.names.getLast() : "").toLowerCase(Locale.ROOT);
+    private void noteContested(SqlIdentifier name, List<SqlValidatorNamespace> meant, SqlValidatorScope scope) {
+        String alias = alias(meant.getFirst(), scope);
+        boolean canBeNamed = meant.size() == 1 && !SqlUtil.isGeneratedAlias(alias)
+                && meant.getFirst().equals(table(alias, scope));
+        contested.putIfAbsent(name.getParserPosition(),
+                new SqlIdentifier(canBeNamed ? List.of(alias, name.getSimple()) : name.names, name.getParserPosition()));
     }
 
     /** Returns the name of a table in its scope, which is generated if the query gives it none. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A statement as the parser returns it. */
 public sealed interface ParsedStatement
-        permits ParsedStatement.SetRegexRules, ParsedStatement.EnablePostgresMode, ParsedStatement.Planned,
+        permits ParsedStatement.RestatedSetting, ParsedStatement.Planned,
         SessionCommand, UserStatement,
         IndexStatement, RelationStatement {
     /**
@@ -31,9 +31,6 @@ public sealed interface ParsedStatement
         }
     }
 
-    /** {@code ALTER SYSTEM SET nokv.postgres_mode = on}. */
-    record EnablePostgresMode(boolean isPreview) implements ParsedStatement {}
-
-    /** {@code ALTER SYSTEM SET nokv.regex_rules}. */
-    record SetRegexRules(boolean usesRe2) implements ParsedStatement {}
+    /** ALTER SYSTEM SET with the only value of {@code nokv.postgres_mode} or {@code nokv.regex_rules}. */
+    record RestatedSetting() implements ParsedStatement {}
 }

@@ -48,9 +48,10 @@ public sealed interface RelationStatement extends ParsedStatement {
      *
      * @param type the text of its type
      * @param initial the text of its default
+     * @param dialect the dialect that a dump names for the default, or null
      * @param sequence null unless it is a serial or identity column
      */
-    record ColumnSpec(String name, String type, boolean notNull, @Nullable String initial,
+    record ColumnSpec(String name, String type, boolean notNull, @Nullable String initial, @Nullable Dialect dialect,
             @Nullable SequenceOptions sequence, TableDefinition.Identity identity, List<Constraint> constraints) {}
 
     /** A constraint or an index. A null name is generated. */
@@ -66,7 +67,7 @@ public sealed interface RelationStatement extends ParsedStatement {
     record IndexSpec(@Nullable String name, List<String> columns, List<String> descending, boolean unique,
             boolean primary, boolean constraint, @Nullable String predicate) implements Constraint {}
 
-    /** A CHECK constraint. A null dialect means that of the session. */
+    /** A CHECK constraint. Only a dumped or copied one has a dialect. */
     record CheckSpec(@Nullable String name, String expression, @Nullable Dialect dialect) implements Constraint {}
 
     /** A FOREIGN KEY constraint. Without {@code parentColumns} it refers to the primary key. */
@@ -226,7 +227,7 @@ public sealed interface RelationStatement extends ParsedStatement {
         }
     }
 
-    /** CREATE VIEW. {@code columns} rename the first columns of the query. A null dialect means that of the session. */
+    /** CREATE VIEW. {@code columns} rename the first columns of the query. Only a dump names a dialect. */
     record CreateView(String label, boolean temporary, boolean orReplace, List<String> columns, String query,
             @Nullable Dialect dialect) implements RelationStatement {
         public String name() {

@@ -11,6 +11,7 @@ import io.nokv.sql.parameter.ParameterValidator;
 import io.nokv.sql.pgcatalog.CatalogFunctions;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.TypeFactory;
+import io.nokv.sql.typing.ViewAlias;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -50,7 +51,7 @@ public final class SqlGrammar {
     private final CalciteCatalogReader catalog;
 
     public SqlGrammar() {
-        this(Dialect.NOKV);
+        this(Dialect.POSTGRESQL);
     }
 
     public SqlGrammar(Dialect dialect) {
@@ -131,11 +132,7 @@ public final class SqlGrammar {
             try {
                 return super.validate(statement);
             } catch (SqlFailure | CalciteContextException e) {
-                // The outer column often has another type, or is not grouped.
-                ColumnResolver.PassedOver name = columns.passedOver();
-                throw name == null || (e instanceof SqlFailure own && !own.sqlState().startsWith("42"))
-                        ? suggestions.explain(e)
-                        : name.failure();
+                throw suggestions.explain(e);
             }
         }
 
@@ -203,7 +200,12 @@ public final class SqlGrammar {
         protected void validateSelect(SqlSelect select, RelDataType targetRowType) {
             NestedLaterals.extendScopes(select, this);
             try {
-                super.validateSelect(select, targetRowType);
+                if (ViewAlias.of(select) == null) {
+                    super.validateSelect(select, targetRowType);
+                } else {
+                    columns.inView(Objects.requireNonNull(getRawSelectScope(select)).getParent(),
+                            () -> super.validateSelect(select, targetRowType));
+                }
             } catch (SqlFailure | CalciteContextException e) {
                 suggestions.markFailed(getWhereScope(select), e);
                 throw e;
@@ -302,8 +304,7 @@ public final class SqlGrammar {
                 // The arguments of functions in FROM and the rows of VALUES belong to no clause.
                 BareNames.markColumns(expression, scope);
                 if (name.isSimple() && scope instanceof ListScope) {
-                    // An argument cannot be a system column, but it must not pass over one either.
-                    columns.systemColumn(name, scope);
+                    columns.rejectPassedOver(name, scope);
                 }
             }
             return super.deriveType(scope, expression);

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlJoin;
@@ -13,12 +12,10 @@ import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlSelect;
-import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.validate.SqlValidatorImpl;
 import org.apache.calcite.sql.validate.SqlValidatorScope;
-import org.apache.calcite.util.Litmus;
 import org.jspecify.annotations.Nullable;
 
 /** The replacement of the system columns in the clauses of a query, as {@link ColumnResolver} finds them. It works in place, because scopes refer to the tree. */
@@ -61,12 +58,6 @@ final class SystemColumnRewriter {
         columns.replaceCondition(select.getWhere(), select::setWhere);
         columns.replace(select.getWindowList());
         SqlNodeList items = select.getSelectList();
-        for (SqlNode item : items) {
-            List<SqlIdentifier> names = namesIn(SqlUtil.stripAs(item)).toList();
-            if (names.stream().allMatch(name -> name.equalsDeep(names.getFirst(), Litmus.IGNORE))) {
-                names.forEach(resolver::markSelected);
-            }
-        }
         Set<String> aliases = new TreeSet<>();
         for (int i = 0; i < items.size(); i++) {
             SqlNode item = items.get(i);
@@ -87,16 +78,6 @@ final class SystemColumnRewriter {
         columns.replaceCondition(select.getHaving(), select::setHaving);
         columns.replace(select.getQualify());
         columns.replace(select.getOrderList());
-    }
-
-    /** Returns the names in an expression, including those of its subqueries. */
-    static Stream<SqlIdentifier> namesIn(@Nullable SqlNode node) {
-        return switch (node) {
-            case SqlIdentifier name -> Stream.of(name);
-            case SqlNodeList list -> list.stream().flatMap(SystemColumnRewriter::namesIn);
-            case SqlCall call -> call.getOperandList().stream().flatMap(SystemColumnRewriter::namesIn);
-            case null, default -> Stream.empty();
-        };
     }
 
     /** Changes the condition of a join. */

@@ -3,7 +3,6 @@ package io.nokv.sql.pgcatalog;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
-import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.ObjectNames;
@@ -11,7 +10,6 @@ import io.nokv.sql.pgcatalog.CatalogSnapshot.Role;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -20,18 +18,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Resolves the names of catalog objects among those that the user of a statement can see. */
 public final class CatalogNames implements ObjectNames {
-
     private static final Pattern NUMBER = Pattern.compile("\\d{1,10}");
 
     private final Function<String, ParsedText> expressions;
     private final Function<String, ParsedText> queries;
     private final Predicate<NamespaceView> hidesRelations;
-    private final BiFunction<String, ViewDefinition, String> impliedKeys;
+    private final DefinitionReader definitions;
 
     /** Takes the parsers for stored texts, whose package depends on this one. */
     public CatalogNames(Function<String, ParsedText> expressions, Function<String, ParsedText> queries,
-            Predicate<NamespaceView> hidesRelations, BiFunction<String, ViewDefinition, String> impliedKeys) {
-        this.impliedKeys = impliedKeys;
+            Predicate<NamespaceView> hidesRelations, DefinitionReader definitions) {
+        this.definitions = definitions;
         this.hidesRelations = hidesRelations;
         this.expressions = expressions;
         this.queries = queries;
@@ -42,9 +39,8 @@ public final class CatalogNames implements ObjectNames {
         return hidesRelations.test(view);
     }
 
-    /** Returns the printed query of a view in a form that needs no primary key for its GROUP BY. */
-    String withImpliedKeys(String query, ViewDefinition view) {
-        return impliedKeys.apply(query, view);
+    DefinitionReader definitions() {
+        return definitions;
     }
 
     ParsedText parseExpression(String text) {
@@ -109,10 +105,7 @@ public final class CatalogNames implements ObjectNames {
         List<String> parts = Identifiers.split(text);
         String name = parts.getLast();
         String qualifier = parts.size() == 1 ? "" : parts.get(parts.size() - 2);
-        // Statements accept PostgreSQL's default schema in the name of a permanent table.
-        Schema schema = type == Column.Type.REGCLASS && qualifier.equals("public")
-                ? catalog.storedSchema()
-                : Schema.named(qualifier).orElse(null);
+        Schema schema = Schema.named(qualifier).orElse(null);
         if ((parts.size() > 1 && schema == null) || parts.size() > 3
                 || (parts.size() == 3 && !parts.getFirst().equals(catalog.database()))) {
             return null;
@@ -123,7 +116,7 @@ public final class CatalogNames implements ObjectNames {
                     .map(Relation::oid);
             case REGPROC -> Routines.find(schema, name).map(Routine::oid);
             case REGNAMESPACE -> Schema.named(name)
-                    .filter(found -> schema == null && (found != Schema.PUBLIC || found == catalog.storedSchema()))
+                    .filter(_ -> schema == null)
                     .map(Schema::oid);
             case REGROLE -> Optional.ofNullable(catalog.roles().get(name)).filter(_ -> schema == null).map(Role::oid);
             default -> throw new IllegalArgumentException(type.name());

@@ -15,7 +15,6 @@ import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.catalog.StoredViewDefinitions;
 import io.nokv.sql.catalog.SystemTable;
 import io.nokv.sql.catalog.TempDefinitions;
-import io.nokv.sql.catalog.ViewCodec;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
@@ -109,17 +108,12 @@ final class CatalogSnapshot {
     }
 
     SearchPath searchPath() {
-        return SearchPath.of(execution.isPostgresMode(), execution.terms().settings());
+        return SearchPath.of(execution.terms().settings());
     }
 
     /** Returns whether {@code search_path} names {@code public}. pg_dump clears it to get qualified names. */
     boolean listsPublic() {
         return SettingRules.names(Objects.requireNonNull(setting("search_path"))).contains("public");
-    }
-
-    /** Returns the schema of permanent tables and stored views. */
-    Schema storedSchema() {
-        return execution.isPostgresMode() ? Schema.PUBLIC : Schema.NOKV;
     }
 
     private TempDefinitions temporary() {
@@ -131,18 +125,18 @@ final class CatalogSnapshot {
             String pin = execution.setting(SettingRegistry.SNAPSHOT);
             boolean isPinned = pin != null && !pin.isEmpty()
                     && "on".equals(execution.setting(SettingRegistry.SNAPSHOT_VIEWS));
-            List<StoredView> all = new StoredViewDefinitions(execution.namespace(), execution.views().transaction(),
-                    database(),
-                    isPinned ? execution.views().current().version() : 0).stored();
+            StoredViewDefinitions definitions = new StoredViewDefinitions(execution.namespace(),
+                    execution.views().transaction(), database(), isPinned ? execution.views().current().version() : 0);
+            List<StoredView> all = definitions.stored();
             all.forEach(view -> storedViews.put(view.name(), view));
-            views = all.stream().map(ViewCodec::decode).toList();
+            views = all.stream().map(view -> names().definitions().decode(definitions, view)).toList();
         }
         return views;
     }
 
     /** Returns the schemas. pg_temp exists only while the session has a temporary relation. */
     List<Schema> schemas() {
-        return Stream.of(Schema.values()).filter(schema -> schema != Schema.PUBLIC || execution.isPostgresMode())
+        return Stream.of(Schema.values())
                 .filter(schema -> schema != Schema.PG_TEMP || !temporary().equals(TempDefinitions.NONE)).toList();
     }
 
@@ -150,7 +144,7 @@ final class CatalogSnapshot {
     @Nullable
     ViewDefinition definition(Relation relation) {
         Collection<ViewDefinition> all = switch (relation.schema()) {
-            case NOKV, PUBLIC -> relation.schema() == storedSchema() ? views() : List.of();
+            case PUBLIC -> views();
             case PG_TEMP -> temporary().views().values();
             default -> List.of();
         };
@@ -169,7 +163,7 @@ final class CatalogSnapshot {
             return null;
         }
         return views().stream().filter(view -> view.name().equals(name)).findFirst().map(RelationShape::of)
-                .or(() -> relations().find(storedSchema(), name)
+                .or(() -> relations().find(Schema.PUBLIC, name)
                         .filter(found -> found.kind() != Relation.Kind.INDEX && found.definition() != null)
                         .map(found -> found.kind() == Relation.Kind.SEQUENCE
                                 ? RelationShape.ofSequence(name)
@@ -210,10 +204,8 @@ final class CatalogSnapshot {
             for (User user : users.values()) {
                 roles.put(user.name(), new Role(user.name().equals(OWNER) ? Oids.OWNER : oids.next(user.name()), user));
             }
-            if (storedSchema() == Schema.PUBLIC) {
-                roles.putIfAbsent("pg_database_owner", new Role(Oids.DATABASE_OWNER,
-                        new User("pg_database_owner", false, false, null, 0, List.of(), List.of(), Map.of(), null)));
-            }
+            roles.putIfAbsent("pg_database_owner", new Role(Oids.DATABASE_OWNER,
+                    new User("pg_database_owner", false, false, null, 0, List.of(), List.of(), Map.of(), null)));
         }
         return roles;
     }
@@ -260,7 +252,7 @@ final class CatalogSnapshot {
     /** Returns the stored view that a relation is, or null. */
     @Nullable
     StoredView storedView(Relation relation) {
-        return relation.kind() == Relation.Kind.VIEW && relation.schema() == storedSchema()
+        return relation.kind() == Relation.Kind.VIEW && relation.schema() == Schema.PUBLIC
                 ? storedViews.get(relation.name().toLowerCase(Locale.ROOT))
                 : null;
     }

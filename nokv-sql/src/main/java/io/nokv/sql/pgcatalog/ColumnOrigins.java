@@ -1,7 +1,6 @@
 package io.nokv.sql.pgcatalog;
 
 import io.nokv.sql.api.Column;
-import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TableDefinition.Form;
 import java.util.List;
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tables the users' tables that the statement can name
  */
-public record ColumnOrigins(SearchPath path, List<TableDefinition> tables) {
+public record ColumnOrigins(List<TableDefinition> tables) {
     /**
      * Returns the column with a qualified name of the planner, or null if the catalog lacks it.
      *
@@ -39,7 +38,7 @@ public record ColumnOrigins(SearchPath path, List<TableDefinition> tables) {
             return null;
         }
         TableDefinition.Field field = table.fields().get(index);
-        Schema schema = table.isTemporary() ? Schema.PG_TEMP : Schema.ofStoredRelations(path);
+        Schema schema = table.isTemporary() ? Schema.PG_TEMP : Schema.PUBLIC;
         return new Column.Origin(Relations.expectedOid(schema, table.name()), table.label(), index + 1, field.label(),
                 field.sequence() != null);
     }

@@ -125,6 +125,7 @@ record Constraint(long oid, String name, Type type, Relation table, List<Integer
         }
         // SQLAlchemy removes one pair of outer parentheses, which would break (a) OR (b).
         String text = texts.expression(condition);
-        return pretty && !text.startsWith("(") ? "CHECK (" + text + ")" : "CHECK ((" + text + "))";
+        return "CHECK (" + texts.checkComment(table, name) + (pretty && !text.startsWith("(") ? text : "(" + text + ")")
+                + ")";
     }
 }

@@ -3,6 +3,7 @@ package io.nokv.sql.pgcatalog;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.catalog.ViewSource;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.expr.RelativeTimes;
 import io.nokv.sql.type.Dialect;
 import java.util.List;
 import java.util.Objects;
@@ -14,13 +15,11 @@ import org.jspecify.annotations.Nullable;
 /** The SQL texts that describe users' objects. They name the schema if {@code search_path} lacks it, so that a dump can be loaded. */
 record DefinitionTexts(CatalogSnapshot catalog) {
     boolean qualifies() {
-        return catalog.storedSchema() == Schema.PUBLIC
-                ? !catalog.listsPublic()
-                : catalog.isDump();
+        return !catalog.listsPublic();
     }
 
     private String prefix() {
-        return qualifies() ? catalog.storedSchema().label() + "." : "";
+        return qualifies() ? "public." : "";
     }
 
     /** Returns the name of a user's type. */
@@ -28,12 +27,27 @@ record DefinitionTexts(CatalogSnapshot catalog) {
         return catalog.relations().types().find(oid).map(type -> prefix() + type.sqlName());
     }
 
-    private ParsedText.Schemas schemas() {
-        return new ParsedText.Schemas(catalog.storedSchema() == Schema.PUBLIC, qualifies());
+    String expression(String text) {
+        return catalog.names().parseExpression(text).print(qualifies());
     }
 
-    String expression(String text) {
-        return catalog.names().parseExpression(text).print(schemas());
+    /** Returns the comment with which a dumped definition keeps its dialect, or nothing if it has that of sessions. */
+    private String dumpComment(@Nullable Dialect recorded, String text) {
+        Dialect dialect = catalog.names().definitions().plannedDialect(recorded, text);
+        return dialect == Dialect.POSTGRESQL ? "" : dialect.dumpComment() + " ";
+    }
+
+    /** Works like {@link #dumpComment} for a default or a check, which needs no comment if the dialect cannot matter. */
+    private String expressionComment(@Nullable Dialect recorded, String text) {
+        return !qualifies() || catalog.names().parseExpression(text).isDialectNeutral()
+                ? ""
+                : dumpComment(recorded, text);
+    }
+
+    /** Returns the comment that precedes the condition of a check in a dump, or nothing. */
+    String checkComment(Relation table, String check) {
+        return Objects.requireNonNull(table.definition()).checks().stream().filter(each -> each.name().equals(check))
+                .findFirst().map(each -> expressionComment(each.dialect(), each.expression())).orElse("");
     }
 
     /** Returns the default of a column. Tools recognize a serial column by PostgreSQL's spelling. */
@@ -44,12 +58,19 @@ record DefinitionTexts(CatalogSnapshot catalog) {
             return text;
         }
         String sequence = catalog.names().parseExpression(text).drawnSequence();
-        if (sequence != null && (catalog.storedSchema() == Schema.PUBLIC || qualifies())) {
+        if (sequence != null) {
             return "nextval(" + Identifiers.literal(prefix() + Identifiers.quote(sequence)) + "::regclass)";
         }
         String label = column.type().isBuiltIn() ? null : catalog.names().parseExpression(text).onlyString();
+        Dialect dialect = Objects.requireNonNull(table.definition()).fields().get(table.columns().indexOf(column))
+                .dialect();
+        if (label == null && qualifies()
+                && catalog.names().parseExpression(text).strings().stream().anyMatch(RelativeTimes::isRelative)) {
+            // An earlier release has stored 'now' as the time of each write. Without a comment, it would be that of the load.
+            return catalog.names().definitions().plannedDialect(dialect, text).dumpComment() + " " + expression(text);
+        }
         return label == null
-                ? expression(text)
+                ? expressionComment(dialect, text) + expression(text)
                 : Identifiers.literal(label) + "::" + prefix() + column.type().sqlName();
     }
 
@@ -57,7 +78,10 @@ record DefinitionTexts(CatalogSnapshot catalog) {
     @Nullable
     String query(Relation relation) {
         ViewDefinition view = catalog.definition(relation);
-        return view == null ? null : catalog.names().parseQuery(view.query()).print(view, catalog::shape, schemas());
+        return view == null
+                ? null
+                : catalog.names().definitions().withQualifiedNames(
+                        catalog.names().parseQuery(view.query()).print(view, catalog::shape, qualifies()), view);
     }
 
     /** Returns the lower-case names that the relations of a view have today. */
@@ -98,13 +122,12 @@ record DefinitionTexts(CatalogSnapshot catalog) {
         if (catalog.isDump()) {
             requireValid(definition, text);
             // A dump adds the primary keys after its views.
-            qualified = catalog.names().withImpliedKeys(qualified, definition);
+            qualified = catalog.names().definitions().withImpliedKeys(qualified, definition);
         }
         List<String> labels = view.columns().stream().map(Relation.Attribute::name).toList();
         String columns = labels.stream().map(label -> '"' + label.replace("\"", "\"\"") + '"')
                 .collect(Collectors.joining(", "));
-        Dialect dialect = definition.dialect();
-        return (dialect == null || dialect == Dialect.POSTGRESQL ? "" : dialect.dumpComment() + " ")
+        return dumpComment(definition.dialect(), definition.query())
                 + (text.hasLabels(labels)
                         ? qualified
                         : "SELECT " + columns + " FROM (" + qualified + "\n) AS named (" + columns + ")")

@@ -16,21 +16,12 @@ final class DependencyRows {
     private DependencyRows() {}
 
     static void register(BiConsumer<String, SystemRows.Source> tables) {
-        tables.accept("pg_extension", ofExtension(DependencyRows::extension));
+        tables.accept("pg_extension", DependencyRows::extension);
         tables.accept("pg_depend", (catalog, rows) -> {
-            ofExtension(DependencyRows::memberships).addRows(catalog, rows);
+            memberships(catalog, rows);
             dependencies(catalog, rows);
         });
-        tables.accept("pg_init_privs", ofExtension(DependencyRows::initialPrivileges));
-    }
-
-    /** Outside PostgreSQL mode, only a session that has cleared its search path sees the extension, as pg_dump does. */
-    private static SystemRows.Source ofExtension(SystemRows.Source source) {
-        return (catalog, rows) -> {
-            if (catalog.storedSchema() == Schema.PUBLIC || new DefinitionTexts(catalog).qualifies()) {
-                source.addRows(catalog, rows);
-            }
-        };
+        tables.accept("pg_init_privs", DependencyRows::initialPrivileges);
     }
 
     private static void initialPrivileges(CatalogSnapshot catalog, SystemRows rows) {
@@ -39,13 +30,12 @@ final class DependencyRows {
                         .set("privtype", "e").set("initprivs", RelationRows.acl(catalog, member)));
     }
 
-    /** Returns the built-in views, and in PostgreSQL mode the built-in tables too. */
+    /** Returns the built-in views and tables. */
     private static Stream<Relation> members(CatalogSnapshot catalog) {
         return catalog.relations().all().stream()
                 .filter(relation -> (relation.schema() == Schema.NOKV || relation.schema() == Schema.ALL_MOUNTS)
                         && relation.definition() == null && catalog.storedView(relation) == null
-                        && (relation.kind() == Relation.Kind.VIEW || (relation.kind() == Relation.Kind.TABLE
-                                && catalog.storedSchema() == Schema.PUBLIC)));
+                        && (relation.kind() == Relation.Kind.VIEW || relation.kind() == Relation.Kind.TABLE));
     }
 
     /** Lists the tables as the extension's configuration, so that {@code pg_dump --table} still dumps their rows. */
@@ -61,10 +51,8 @@ final class DependencyRows {
         members(catalog).forEach(member -> add(rows, "pg_class", member.oid(), "pg_extension", EXTENSION, "e"));
         Routines.all().stream().filter(routine -> !routine.schema().isSystem())
                 .forEach(routine -> add(rows, "pg_proc", routine.oid(), "pg_extension", EXTENSION, "e"));
-        if (catalog.storedSchema() == Schema.PUBLIC) {
-            Stream.of(Schema.NOKV, Schema.ALL_MOUNTS)
-                    .forEach(schema -> add(rows, "pg_namespace", schema.oid(), "pg_extension", EXTENSION, "e"));
-        }
+        Stream.of(Schema.NOKV, Schema.ALL_MOUNTS)
+                .forEach(schema -> add(rows, "pg_namespace", schema.oid(), "pg_extension", EXTENSION, "e"));
     }
 
     private static void dependencies(CatalogSnapshot catalog, SystemRows rows) {

@@ -147,7 +147,7 @@ final class InformationSchemaRows {
 
     private Row type(Row row, String prefix, CatalogType type) {
         if (!type.isBuiltIn()) {
-            return name(row, prefix, catalog.storedSchema(), type.name()).set("data_type", "USER-DEFINED");
+            return name(row, prefix, Schema.PUBLIC, type.name()).set("data_type", "USER-DEFINED");
         }
         return name(row, prefix, Schema.PG_CATALOG, type.name()).set("data_type",
                 type.element() == 0 ? type.sqlName() : "ARRAY");

@@ -59,18 +59,16 @@ public final class JdbcCatalog implements SqlCatalog {
     }
 
     private final Relations relations;
-    private final Schema defaultSchema;
 
-    private JdbcCatalog(Relations relations, Schema defaultSchema) {
+    private JdbcCatalog(Relations relations) {
         this.relations = relations;
-        this.defaultSchema = defaultSchema;
     }
 
     /** Reads the relations of a mount that a view of the namespace shows. */
     public static SqlCatalog read(NamespaceView view, String mount, SearchPath path, List<ViewDefinition> views,
             TempDefinitions temporary) {
         return new JdbcCatalog(Relations.with(path, IndexDefinition.of(view, mount), views,
-                StoredTables.all(view, mount), temporary), Schema.ofStoredRelations(path));
+                StoredTables.all(view, mount), temporary));
     }
 
     private static List<@Nullable Object> row(@Nullable Object... values) {
@@ -87,7 +85,7 @@ public final class JdbcCatalog implements SqlCatalog {
     }
 
     private Stream<Schema> listedSchemas(Predicate<String> filter) {
-        return Stream.of(Schema.ALL_MOUNTS, Schema.NOKV, defaultSchema).distinct()
+        return Stream.of(Schema.ALL_MOUNTS, Schema.NOKV, Schema.PUBLIC)
                 .filter(schema -> filter.test(schema.name()));
     }
 
@@ -101,7 +99,7 @@ public final class JdbcCatalog implements SqlCatalog {
     }
 
     private Stream<Listed> in(Schema schema) {
-        Stream<Relation> tables = schema != defaultSchema
+        Stream<Relation> tables = schema != Schema.PUBLIC
                 ? relationsOf(schema)
                 : Stream.concat(relationsOf(Schema.PG_TEMP),
                         relationsOf(schema).filter(each -> find(Schema.PG_TEMP, each.name()).isEmpty()));
@@ -110,9 +108,7 @@ public final class JdbcCatalog implements SqlCatalog {
 
     /** Omits the built-in tables that a user's relation hides, so that a program finds each name once. */
     private Stream<Listed> inSearchPath() {
-        return defaultSchema == Schema.NOKV
-                ? in(Schema.NOKV)
-                : Stream.concat(in(Schema.PUBLIC), in(Schema.NOKV).filter(each -> find(Schema.PUBLIC, each.name())
+        return Stream.concat(in(Schema.PUBLIC), in(Schema.NOKV).filter(each -> find(Schema.PUBLIC, each.name())
                         .or(() -> find(Schema.PG_TEMP, each.name())).isEmpty()));
     }
 

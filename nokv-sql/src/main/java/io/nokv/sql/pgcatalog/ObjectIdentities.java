@@ -47,7 +47,7 @@ final class ObjectIdentities {
                 relations.find(oid).flatMap(found -> relation(found, column)).orElse(missing("relation"));
             case "pg_type" -> CatalogType.find(oid).map(type -> row("type", "pg_catalog", type.name(), type.sqlName()))
                     .or(() -> relations.types().find(oid)
-                            .map(type -> inSchema("type", catalog.storedSchema(), type.name())))
+                            .map(type -> inSchema("type", Schema.PUBLIC, type.name())))
                     .orElse(missing("type"));
             case "pg_namespace" ->
                 Schema.of(oid).map(schema -> row("schema", null, schema.label(), schema.label()))

@@ -27,22 +27,15 @@ public interface ParsedText {
     @Nullable
     String drawnSequence();
 
-    /** Prints a default or a check. */
-    String print(Schemas schemas);
+    /** Returns the values of the strings in their order. */
+    List<String> strings();
+
+    /** Returns whether the text has the same values in every dialect. It may return false for one that does. */
+    boolean isDialectNeutral();
+
+    /** Prints a default or a check. With {@code qualifiesAll}, each object of a user gets its schema. */
+    String print(boolean qualifiesAll);
 
     /** Prints the query of the view that has this text. */
-    String print(ViewDefinition view, RelationShape.Lookup lookup, Schemas schemas);
-
-    /**
-     * The way in which a printed text names schemas.
-     *
-     * @param areSeparate whether users' objects are in {@code public}, as in PostgreSQL mode
-     * @param qualifiesAll whether each of them gets its schema
-     */
-    record Schemas(boolean areSeparate, boolean qualifiesAll) {
-        /** Returns the schema of users' objects. */
-        public String stored() {
-            return areSeparate ? "public" : "nokv";
-        }
-    }
+    String print(ViewDefinition view, RelationShape.Lookup lookup, boolean qualifiesAll);
 }

@@ -75,7 +75,7 @@ final class RelationRows {
                     .set("reloptions", catalog.storedView(relation) == null ? null : List.of("security_invoker=true"));
         }
         // pg_dump makes this setting first. It resets search_path while it matches the patterns of its options.
-        if ("off".equals(catalog.setting("synchronize_seqscans")) && catalog.storedSchema() == Schema.PUBLIC
+        if ("off".equals(catalog.setting("synchronize_seqscans")) 
                 && catalog.names().hidesRelations(catalog.execution().views().current())) {
             rows.add().set("oid", HIDDEN_OID).set("relname", Catalog.HIDDEN_RELATIONS)
                     .set("relnamespace", Schema.PUBLIC.oid()).set("relowner", Oids.OWNER)
@@ -208,9 +208,7 @@ final class RelationRows {
     }
 
     private static void descriptions(CatalogSnapshot catalog, SystemRows rows) {
-        if (catalog.storedSchema() == Schema.PUBLIC) {
-            describe(rows, Schema.PUBLIC.oid(), Relations.catalogOid("pg_namespace"), 0, "standard public schema");
-        }
+        describe(rows, Schema.PUBLIC.oid(), Relations.catalogOid("pg_namespace"), 0, "standard public schema");
         long classes = Relations.catalogOid("pg_class");
         for (Relation relation : catalog.relations().all()) {
             describe(rows, relation.oid(), classes, 0, relation.remarks());

@@ -2,7 +2,6 @@ package io.nokv.sql.pgcatalog;
 
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.sql.api.Column;
-import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.IndexDefinition;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.References;
@@ -30,7 +29,6 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +66,7 @@ final class Relations {
     static Relations with(SearchPath path, List<IndexDefinition> indexes, List<ViewDefinition> views,
             List<TableDefinition> tables,
             TempDefinitions temporary) {
-        if (path == SearchPath.SHARED && indexes.isEmpty() && views.isEmpty() && tables.isEmpty()
+        if (indexes.isEmpty() && views.isEmpty() && tables.isEmpty()
                 && temporary.equals(TempDefinitions.NONE)) {
             return BUILT_IN;
         }
@@ -97,10 +95,6 @@ final class Relations {
             List<ViewDefinition> views, List<TableDefinition> tables, TempDefinitions temporary) {
         List<Relation> all = new ArrayList<>(BUILT_IN.all);
         List<Constraint> constraints = new ArrayList<>(BUILT_IN.constraints());
-        if (path == SearchPath.SHARED) {
-            Stream.concat(tables.stream().map(TableDefinition::name), views.stream().map(ViewDefinition::name))
-                    .filter(Catalog::yields).forEach(name -> hide(name, all, constraints));
-        }
         for (IndexDefinition index : indexes) {
             Relation table = BUILT_IN.find(Schema.NOKV, index.table()).orElseThrow();
             List<String> columns = table.columns().stream().map(Attribute::name).toList();
@@ -110,21 +104,13 @@ final class Relations {
                             index.attribute() == null ? null : "name = " + Identifiers.literal(index.attribute()),
                             index.keys().stream().map(IndexDefinition.Key::descending).toList())));
         }
-        Schema stored = Schema.ofStoredRelations(path);
-        views.forEach(view -> all.add(view(stored, view, oids)));
+        views.forEach(view -> all.add(view(Schema.PUBLIC, view, oids)));
         temporary.views().values().forEach(view -> all.add(view(Schema.PG_TEMP, view, oids)));
         UserTypes types = new UserTypes(tables);
-        tables.forEach(table -> addTable(stored, table, types, oids, all, constraints));
+        tables.forEach(table -> addTable(Schema.PUBLIC, table, types, oids, all, constraints));
         addForeignKeys(all, oids, constraints);
         temporary.tables().values().forEach(table -> addTable(Schema.PG_TEMP, table, types, oids, all, constraints));
         return new Relations(path, types, all, constraints);
-    }
-
-    /** Removes a built-in table of the schema {@code nokv}, with its key. */
-    private static void hide(String name, List<Relation> all, List<Constraint> constraints) {
-        long oid = BUILT_IN.find(Schema.NOKV, name).orElseThrow().oid();
-        all.removeIf(each -> each.oid() == oid || (each.index() != null && each.index().table().oid() == oid));
-        constraints.removeIf(each -> each.table().oid() == oid);
     }
 
     private static void addForeignKeys(List<Relation> all, Oids oids, List<Constraint> constraints) {
@@ -175,7 +161,6 @@ final class Relations {
             constraints.add(
                     Constraint.ofCheck(oids.next(key(schema, table.name()) + " " + check.name()), relation, check));
         }
-
     }
 
     private static Attribute attribute(TableColumn column, TableDefinition.Field field, UserTypes types) {
@@ -252,11 +237,11 @@ final class Relations {
     }
 
     /**
-    * Returns whether the relation's unqualified name means it. A temporary table hides other relations of its name. In PostgreSQL mode no table of
+    * Returns whether the relation's unqualified name means it. A temporary table hides other relations of its name. No table of
     * {@code nokv} counts as visible, because object mappers take every visible table for their own.
     */
     boolean isVisible(Relation relation) {
-        return relation.schema().isInSearchPath() && (path == SearchPath.SHARED || relation.schema() != Schema.NOKV)
+        return relation.schema().isInSearchPath() && relation.schema() != Schema.NOKV
                 && find(null, relation.name()).orElseThrow().schema() == relation.schema();
     }
 
@@ -298,7 +283,7 @@ final class Relations {
                             .toList(),
                     Access.READ_ONLY));
         }
-        return new Relations(SearchPath.SHARED, UserTypes.NONE, all, constraints);
+        return new Relations(SearchPath.PUBLIC_FIRST, UserTypes.NONE, all, constraints);
     }
 
     private static List<Attribute> attributes(List<TableColumn> columns,

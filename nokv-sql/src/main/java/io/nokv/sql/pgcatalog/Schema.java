@@ -1,6 +1,5 @@
 package io.nokv.sql.pgcatalog;
 
-import io.nokv.sql.catalog.SearchPath;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
@@ -24,11 +23,6 @@ enum Schema {
 
     static Optional<Schema> of(long oid) {
         return Arrays.stream(values()).filter(schema -> schema.oid == oid).findFirst();
-    }
-
-    /** Returns the schema of permanent tables and stored views. */
-    static Schema ofStoredRelations(SearchPath path) {
-        return path == SearchPath.SHARED ? NOKV : PUBLIC;
     }
 
     long oid() {

@@ -40,13 +40,13 @@ final class SessionFunctions {
         into.add(CatalogQueries.STANDARD_SCHEMA, TEXT, List.of(TEXT), (catalog,
                 a) -> a.text(0).equals(Schema.PUBLIC.label()) ? catalog.standardName(Schema.PUBLIC) : a.text(0));
         unprivileged.add("current_database", NAME, List.of(), (catalog, _) -> catalog.database());
-        unprivileged.add("current_schema", NAME, List.of(), (catalog, _) -> catalog.storedSchema().label());
-        // In PostgreSQL mode nokv counts as an implicit schema, so that tools do not take its tables for their own.
+        unprivileged.add("current_schema", NAME, List.of(), (catalog, _) -> Schema.PUBLIC.label());
+        // The schema nokv counts as an implicit schema, so that tools do not take its tables for their own.
         unprivileged.add("current_schemas", NAME_ARRAY, List.of(BOOLEAN),
                 (catalog, a) -> CatalogValues.convert(NAME_ARRAY,
                         (a.isTrue(0)
-                                ? Stream.of(Schema.PG_CATALOG, catalog.storedSchema(), Schema.NOKV)
-                                : Stream.of(catalog.storedSchema())).distinct().map(Schema::label).toList()));
+                                ? Stream.of(Schema.PG_CATALOG, Schema.PUBLIC, Schema.NOKV)
+                                : Stream.of(Schema.PUBLIC)).map(Schema::label).toList()));
         unprivileged.add("getdatabaseencoding", NAME, List.of(), (catalog, _) -> catalog.setting("server_encoding"));
         into.add("pg_client_encoding", NAME, List.of(), (catalog, _) -> catalog.setting("client_encoding"));
         into.add("pg_is_in_recovery", BOOLEAN, List.of(),

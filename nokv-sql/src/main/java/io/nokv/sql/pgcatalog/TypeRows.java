@@ -57,7 +57,7 @@ final class TypeRows {
         catalog.relations().types().definitions().forEach((type, definition) -> {
             CatalogType wire = CatalogType.get(type.element() == 0 ? "text" : "_text");
             rows.add().set("oid", type.oid()).set("typname", type.name())
-                    .set("typnamespace", catalog.storedSchema().oid())
+                    .set("typnamespace", Schema.PUBLIC.oid())
                     .set("typowner", catalog.owner(Objects.requireNonNull(definition.stored()).table().owner()).oid())
                     .set("typlen", type.size()).set("typbyval", type.isByValue())
                     .set("typtype", type.element() == 0 ? "e" : "b").set("typcategory", String.valueOf(type.category()))

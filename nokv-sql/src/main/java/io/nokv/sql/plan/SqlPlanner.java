@@ -57,7 +57,6 @@ import io.nokv.sql.relation.StatementRelations;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.typing.Effect;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -242,7 +241,7 @@ public final class SqlPlanner {
                             ? explain(parsed, parsed.explain())
                             : plan(parsed);
                 }
-                case SessionCommand _,UserStatement _,ParsedStatement.EnablePostgresMode _,ParsedStatement.SetRegexRules _,IndexStatement _,RelationStatement _ ->
+                case SessionCommand _,UserStatement _,ParsedStatement.RestatedSetting _,IndexStatement _,RelationStatement _ ->
                     throw SqlState.SYNTAX_ERROR.failure(
                             "a statement that manages the session, users, indexes, tables or views is not allowed here");
             };
@@ -334,10 +333,10 @@ public final class SqlPlanner {
             }
             List<Column.Type> ofStatement = parameters;
             List<TableDefinition.Check> all = change.definition().checks();
-            Map<Dialect, List<Integer>> positions = new EnumMap<>(Dialect.class);
+            Map<Dialect, List<Integer>> positions = new LinkedHashMap<>();
             for (int i = 0; i < all.size(); i++) {
-                positions.computeIfAbsent(Objects.requireNonNullElse(all.get(i).dialect(),
-                        Dialect.exact(SqlPlanner.this.grammar.types())), _ -> new ArrayList<>()).add(i);
+                positions.computeIfAbsent(relations.plannedDialect(all.get(i).dialect(), all.get(i).expression()),
+                        _ -> new ArrayList<>()).add(i);
             }
             Map<List<Integer>, Operator> groups = new LinkedHashMap<>();
             positions
@@ -350,8 +349,10 @@ public final class SqlPlanner {
         }
 
         private @Nullable SqlNode foreignDefault(TableDefinition table, int column) {
-            Dialect dialect = table.fields().get(column).dialect();
-            if (dialect == null || dialect == Dialect.exact(SqlPlanner.this.grammar.types())) {
+            TableDefinition.Field field = table.fields().get(column);
+            Dialect dialect = relations.plannedDialect(field.dialect(), Objects.requireNonNullElse(field.initial(), ""));
+            if ((field.dialect() == null && field.sequence() != null)
+                    || dialect == Dialect.exact(SqlPlanner.this.grammar.types())) {
                 return null;
             }
             List<Column.Type> ofStatement = parameters;
@@ -401,7 +402,7 @@ public final class SqlPlanner {
 
         private List<Column> columns(Converted converted, SqlNode tree) {
             return ColumnLabels.readable(ResultColumns.of(converted.type, converted.origins,
-                    new ColumnOrigins(relations.searchPath(), relations.tables())), tree);
+                    new ColumnOrigins(relations.tables())), tree);
         }
 
         private PlannedStatement explain(ParsedStatement.Planned explained, ExplainOptions options) {
@@ -471,8 +472,7 @@ public final class SqlPlanner {
         private Converted convert(ChangeRewriter.Rewritten rewritten, List<Column.Type> given, SqlGrammar base) {
             deadline.check();
             grammar = base.with(relations.tables(), returned);
-            ColumnResolver columns = new ColumnResolver();
-            columns.findComparisons(rewritten.query());
+            ColumnResolver columns = new ColumnResolver(relations.isStoredQuery());
             ParameterValidator validator = grammar.validator(given, columns, deadline::check);
             validator.parameters().fix(parameters);
             validator.resolveEnumsWith(relations::enumType);

@@ -1,50 +1,84 @@
 package io.nokv.sql.relation;
 
+import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.array.ArrayValue;
+import io.nokv.sql.catalog.ColumnValues;
+import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Casts;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The constants and parameters that a statement compares with columns of {@linkplain ColumnValues few values}. It does not change after planning. */
+/**
+ * The constants and parameters that a statement compares with columns of {@linkplain ColumnValues few values}. As with
+ * an enum, any other value is an error. It does not change after planning.
+ */
 public final class ComparedValues {
-    private static final int MAX_WARNINGS = 3;
-
     /** A column and all its values. */
     public record Domain(String column, List<String> values) {
-        private Stream<String> warnings(@Nullable Object value) {
+        private Stream<Invalid> invalid(@Nullable Object value) {
             return switch (value) {
-                case ArrayValue array -> array.elements().stream().flatMap(this::warnings);
-                case String text when !values.contains(text) -> Stream.of("column \"" + column + "\" is never '"
-                        + Casts.shorten(text) + "'; its values are '" + String.join("', '", values) + "'");
+                case ArrayValue array -> array.elements().stream().flatMap(this::invalid);
+                case String text when !values.contains(text) -> Stream.of(new Invalid(this, text));
                 case null, default -> Stream.empty();
             };
         }
     }
 
+    private record Invalid(Domain domain, String value) {
+        SqlFailure failure() {
+            return SqlState.INVALID_TEXT
+                    .failure("invalid input value for column \"" + domain.column + "\": \"" + Casts.shorten(value) + "\"")
+                    .withHint("its values are '" + String.join("', '", domain.values) + "'");
+        }
+
+        /** Returns whether a text has the value as a string, or as an element of an array in a string. */
+        boolean isWrittenIn(String sql) {
+            return Pattern.compile("['$\"{,]\\s*" + Pattern.quote(value.replace("'", "''")) + "\\s*['$\"},]").matcher(sql)
+                    .find();
+        }
+    }
+
     private record Parameter(Domain domain, int index) {}
 
-    private final Set<String> ofConstants = new LinkedHashSet<>();
+    private final Set<Invalid> constants = new LinkedHashSet<>();
     private final Set<Parameter> parameters = new LinkedHashSet<>();
 
     public void addConstant(Domain domain, @Nullable Object value) {
-        domain.warnings(value).limit(MAX_WARNINGS - ofConstants.size()).forEach(ofConstants::add);
+        domain.invalid(value).forEach(constants::add);
     }
 
     public void addParameter(Domain domain, int index) {
         parameters.add(new Parameter(domain, index));
     }
 
-    /** Returns a warning for each of the first values that its column never has. */
-    public List<String> warnings(Supplier<Object[]> bound) {
+    /**
+     * Fails with 22P02 if the statement has an invalid constant.
+     *
+     * @param readsViews whether the plan includes stored views. Earlier releases accepted any constant in a view, and
+     *     such a view keeps its meaning
+     */
+    public void requireValidConstants(String sql, boolean readsViews) {
+        for (Invalid constant : constants) {
+            if (!readsViews || constant.isWrittenIn(sql)) {
+                throw constant.failure();
+            }
+        }
+    }
+
+    /** Fails with 22P02 if a parameter has an invalid value. */
+    public void requireValidParameters(Supplier<Object[]> bound) {
         if (parameters.isEmpty()) {
-            return ofConstants.isEmpty() ? List.of() : List.copyOf(ofConstants);
+            return;
         }
         Object[] values = bound.get();
-        return Stream.concat(ofConstants.stream(), parameters.stream().filter(each -> each.index < values.length)
-                .flatMap(each -> each.domain.warnings(values[each.index]))).distinct().limit(MAX_WARNINGS).toList();
+        parameters.stream().filter(each -> each.index < values.length)
+                .flatMap(each -> each.domain.invalid(values[each.index])).findFirst().ifPresent(invalid -> {
+                    throw invalid.failure();
+                });
     }
 }

@@ -13,9 +13,7 @@ import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewCodec;
 import io.nokv.sql.catalog.ViewDefinition;
-import io.nokv.sql.parse.syntax.StoredText;
 import io.nokv.sql.parse.syntax.ViewBinder;
-import io.nokv.sql.pgcatalog.ParsedText;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +43,7 @@ public record MountRelations(String mount, SearchPath searchPath, TableReader ta
     }
 
     /** Returns a lookup, which caches its results. */
-    public RelationShape.Lookup lookup() {
+    private RelationShape.Lookup lookup() {
         return new StatementRelations(TempDefinitions.NONE, this)::shape;
     }
 
@@ -59,18 +57,12 @@ public record MountRelations(String mount, SearchPath searchPath, TableReader ta
             return other == null || other.owner() == view.owner() || isTrusted(users, other.owner())
                     ? lookup.find(name, isTemporary, version)
                     : null;
-        }, searchPath.insideViews());
+        }, searchPath == SearchPath.SHARED ? SearchPath.SHARED : SearchPath.BUILT_IN_FIRST);
     }
 
     /** Returns whether every reader accepts the names that an owner chooses. */
     public static boolean isTrusted(Users users, long owner) {
         return owner == Principals.NO_ID || users.isEmpty()
                 || users.all().stream().anyMatch(user -> user.administrator() && user.id() == owner);
-    }
-
-    /** Returns a bound view as plain text, for a release before format 7. The text has the view's meaning until the next change of its relations. */
-    public ViewDefinition unbound(ViewDefinition view) {
-        return new ViewDefinition(view.name(), view.columns(), StoredText.ofQuery(view.query()).print(view, lookup(),
-                new ParsedText.Schemas(searchPath != SearchPath.SHARED, false)), null);
     }
 }

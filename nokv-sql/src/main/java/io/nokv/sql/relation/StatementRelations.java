@@ -28,10 +28,10 @@ import io.nokv.sql.parse.TypeNames;
 import io.nokv.sql.parse.syntax.ExpressionText;
 import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.parse.syntax.StoredText;
-import io.nokv.sql.pgcatalog.ParsedText;
 import io.nokv.sql.pgcatalog.SequenceFunctions;
 import io.nokv.sql.row.Trees;
 import io.nokv.sql.setting.SettingRegistry;
+import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.EnumType;
 import io.nokv.sql.typing.Effect;
 import io.nokv.sql.typing.ViewAlias;
@@ -71,7 +71,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The relations that one statement can name beside the built-in ones. It records the stored views and permanent tables that the statement uses. Used by one thread. */
 public final class StatementRelations implements RelationResolver {
-    /** The only shareable table that a change can name without its schema in PostgreSQL mode, as the manuals of earlier releases did. */
+    /** The only shareable table that a change can name without its schema. */
     private static final String MOUNTS = "mounts";
     private static final int MAX_NESTED_VIEWS = 32;
     private static final int MAX_EXPANDED_VIEWS = 1_000;
@@ -96,7 +96,8 @@ public final class StatementRelations implements RelationResolver {
     private final BitSet versionParameters = new BitSet();
     private final ParameterUses parameterUses = new ParameterUses();
     private final ComparedValues comparedValues = new ComparedValues();
-    private ColumnResolver.@Nullable PassedOver passedOver;
+    private final List<SqlIdentifier> contested = new ArrayList<>();
+    private boolean isStoredQuery;
 
     /**
      * The names in force at one point of a query.
@@ -222,7 +223,15 @@ public final class StatementRelations implements RelationResolver {
                 found.put(reference.name(), use.table().table());
             }
         });
-        return ShippedRelations.encode(stored, found, usedViews(), accepted);
+        Map<String, ViewDefinition> views = new HashMap<>();
+        for (ViewDefinition view : used.values()) {
+            if (view.binding() == null && planned(view).dialect() != null) {
+                return null;
+            }
+            // A node of release 0.9.0 declines a view that names its rules for regular expressions.
+            views.put(view.name(), planned(view));
+        }
+        return ShippedRelations.encode(stored, found, views, accepted);
     }
 
     /** Returns the temporary tables, and the permanent ones that have been resolved so far. */
@@ -258,9 +267,19 @@ public final class StatementRelations implements RelationResolver {
         return comparedValues;
     }
 
-    /** Returns the first name of the statement that has passed over a system column, or null. */
-    public ColumnResolver.@Nullable PassedOver passedOver() {
-        return passedOver;
+    /** Returns the {@linkplain ColumnResolver#contested contested names} of the statement. */
+    public List<SqlIdentifier> contestedNames() {
+        return contested;
+    }
+
+    /** Makes the planner resolve the columns of the statement as those of a stored view. */
+    public StatementRelations forStoredQuery() {
+        isStoredQuery = true;
+        return this;
+    }
+
+    public boolean isStoredQuery() {
+        return isStoredQuery;
     }
 
     /** Records the version parameters and the calls of setval in a query that is ready for validation. */
@@ -310,10 +329,10 @@ public final class StatementRelations implements RelationResolver {
         return table == null ? null : table.requireTable();
     }
 
-    /** Rejects a change of a built-in table that may be meant for a user's table. Outside PostgreSQL mode, a restore or a later session can create one. */
+    /** Rejects a change of a built-in table that may be meant for a user's table. */
     private void checkUnqualifiedTarget(SqlIdentifier written, String name) {
-        if ((stored.searchPath() != SearchPath.SHARED && !name.equals(MOUNTS))
-                || storedTable(new RelationStatement.Name("public", name), SearchPath.SHARED, null, 0) != null) {
+        if (!name.equals(MOUNTS)
+                || storedTable(new RelationStatement.Name("public", name), stored.searchPath(), null, 0) != null) {
             throw SqlState.UNDEFINED_TABLE
                     .failure("cannot change the built-in table \"" + name + "\" without its schema", written)
                     .withHint("write nokv." + name + " for the built-in table, or public." + name
@@ -352,7 +371,7 @@ public final class StatementRelations implements RelationResolver {
     }
 
     public void validated(SqlValidator validator, SqlNode query, ColumnResolver columns) {
-        passedOver = passedOver == null ? columns.passedOver() : passedOver;
+        contested.addAll(columns.contested());
         queryListener.accept(validator, query);
     }
 
@@ -588,14 +607,24 @@ public final class StatementRelations implements RelationResolver {
         String text = view.sources().isEmpty()
                 ? view.query()
                 : StoredText.ofQuery(view.query()).printer()
-                        .relations(view, this::shape, new ParsedText.Schemas(true, true)).print();
+                        .relations(view, this::shape, true).print();
         SqlNode query = ((ParsedStatement.Planned) StatementParser.parse(text)).tree();
-        visit(query, new Scope(Map.of(),
-                view.binding() == null ? stored.searchPath().insideViews() : SearchPath.BUILT_IN_FIRST, depth));
+        visit(query, new Scope(Map.of(), SearchPath.BUILT_IN_FIRST, depth));
         return TableSamples.select(List.of(SqlIdentifier.star(position)),
-                as(query, new ViewAlias(view.name(), view.dialect(), query.getParserPosition()),
+                as(query, new ViewAlias(view.name(), planned(view).dialect(), query.getParserPosition()),
                         view.columns().stream().map(Column::label).toList()),
                 null);
+    }
+
+    /** Returns the dialect in which the text of a view, a default or a check is planned. */
+    public Dialect plannedDialect(@Nullable Dialect recorded, String text) {
+        return Dialect.planned(recorded, text, stored.usesRe2());
+    }
+
+    /** Returns a view with the dialect of its plans. A view without a dialect keeps that of the enclosing query if it can. */
+    private ViewDefinition planned(ViewDefinition view) {
+        Dialect dialect = plannedDialect(view.dialect(), view.query());
+        return view.dialect() == null && !dialect.usesRe2() ? view : view.withDialect(dialect);
     }
 
     private static SqlNode as(SqlNode query, SqlIdentifier alias, List<String> columns) {

@@ -28,7 +28,12 @@ public interface StoredRelations {
     String mount();
 
     default SearchPath searchPath() {
-        return SearchPath.SHARED;
+        return SearchPath.PUBLIC_FIRST;
+    }
+
+    /** Returns whether the definitions that name no rules for regular expressions have those of release 0.6.0. */
+    default boolean usesRe2() {
+        return false;
     }
 
     /** Returns the view with a lower-case name, or null. */

@@ -4,6 +4,7 @@ import io.nokv.base.system.WaitFree;
 import io.nokv.sql.api.ClientSession;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
+import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlExecutor;
@@ -15,10 +16,12 @@ import io.nokv.sql.limit.SessionMemory;
 import io.nokv.sql.parse.SessionCommand;
 import io.nokv.sql.parse.syntax.DatabasePrefixes;
 import io.nokv.sql.parse.syntax.StatementParser;
+import io.nokv.sql.setting.SettingRegistry;
 import io.nokv.sql.setting.Settings;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
@@ -67,13 +70,10 @@ public final class Session implements SqlSession {
     }
 
     private static Settings initialSettings(SqlExecutor executor, SqlEngine.SessionOptions options) {
-        Settings defaults = Settings.defaults(options.user(), options.zone());
-        if (executor.usesRe2()) {
-            defaults = defaults.withRe2();
-        }
-        Settings settings = (executor.isPostgresMode() ? defaults.inPostgresMode() : defaults)
-                .withServerDefaults(options.defaults())
-                .withAll(executor.userSettings()).withAll(options.settings()).withDefaultIsolation();
+        Map<String, String> ofUser = new TreeMap<>(executor.userSettings());
+        ofUser.keySet().removeAll(SettingRegistry.IGNORED_FOR_USERS);
+        Settings settings = Settings.defaults(options.user(), options.zone()).withAll(options.defaults())
+                .withAll(ofUser).withAll(options.settings());
         return (executor.isReplica() ? settings.asStandby() : settings).withDefaultModes();
     }
 
@@ -298,7 +298,7 @@ public final class Session implements SqlSession {
 
     @Override
     public boolean readsOneVersion() {
-        return settings.readsOneVersion();
+        return settings.isolation() == SessionState.Isolation.REPEATABLE_READ;
     }
 
     @Override
@@ -378,7 +378,7 @@ public final class Session implements SqlSession {
 
     @Override
     public boolean isPostgresMode() {
-        return executor.isPostgresMode();
+        return true;
     }
 
     private void requireOpen() {

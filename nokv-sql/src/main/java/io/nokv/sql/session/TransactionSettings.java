@@ -10,7 +10,6 @@ import io.nokv.sql.setting.Settings;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -32,7 +31,6 @@ final class TransactionSettings implements SessionState {
 
     private final SettingsMemory memory;
     private final Clock clock;
-    private final boolean fixesTime;
     /** The values that RESET restores. */
     private final Settings initial;
     private final List<Saved> savepoints = new ArrayList<>();
@@ -48,16 +46,9 @@ final class TransactionSettings implements SessionState {
     private boolean queried;
     /** Whether that query has fixed the level READ COMMITTED. */
     private boolean readCommitted;
-    /** Whether the client has been notified that the level which it requested last is ignored. */
-    private boolean notifiedOfIgnoredLevel;
-    /** Whether the transaction has read two versions. */
-    private volatile boolean advanced;
-    /** Whether the transaction has reported REPEATABLE READ, so that it must not advance. */
-    private volatile boolean reportedRepeatableRead;
 
     TransactionSettings(Settings initial, SessionMemory memory, Clock clock) {
         this.clock = clock;
-        this.fixesTime = initial.isPostgresMode();
         this.initial = initial;
         this.memory = new SettingsMemory(memory, initial);
         settings = new Snapshot(initial, initial);
@@ -113,11 +104,10 @@ final class TransactionSettings implements SessionState {
 
     @Override
     public String show(String name) {
-        return switch (name) {
-            case Settings.ISOLATION -> reportIsolation();
-            case Settings.READ_ONLY -> readOnly() ? "on" : "off";
-            default -> settings.current.get(name);
-        };
+        if (name.equals(Settings.READ_ONLY)) {
+            return readOnly() ? "on" : "off";
+        }
+        return settings.current.get(name);
     }
 
     // ---- modes ------------------------------------------------------------------------------------------------
@@ -139,59 +129,23 @@ final class TransactionSettings implements SessionState {
     void fixModes() {
         if (!queried) {
             queried = true;
-            readCommitted = settings.current.grantsReadCommitted();
-            // A startup option, a user's setting or a JDBC call has no statement of its own to carry the notice.
-            if (!notifiedOfIgnoredLevel) {
-                notifyIfIgnored(Settings.ISOLATION);
-            }
-        }
-    }
-
-    private void notifyIfIgnored(String name) {
-        if (settings.current.ignoresLevel(name)) {
-            notifiedOfIgnoredLevel = true;
-            notice("isolation level " + settings.current.get(name).toUpperCase(Locale.ROOT)
-                    + " is ignored, so the transaction reads one snapshot; run nokv postgres-mode,"
-                    + " or SET nokv.read_committed = on");
+            readCommitted = !settings.current.isRepeatableRead();
         }
     }
 
     @Override
     public Isolation isolation() {
-        if (queried ? readCommitted : settings.current.grantsReadCommitted()) {
-            return Isolation.READ_COMMITTED;
-        }
-        return reportedRepeatableRead || settings.current.requestsRepeatableRead()
-                ? Isolation.REPEATABLE_READ
-                : Isolation.DEFAULT;
-    }
-
-    @Override
-    public void versionAdvanced() {
-        advanced = true;
-    }
-
-    /** Returns whether all statements of the transaction so far have read one version, and the next plain query will too. */
-    boolean readsOneVersion() {
-        return !advanced && isolation() != Isolation.READ_COMMITTED;
-    }
-
-    private String reportIsolation() {
-        if (readsOneVersion()) {
-            reportedRepeatableRead = true;
-            return Settings.REPEATABLE_READ;
-        }
-        return isolation() == Isolation.READ_COMMITTED ? settings.current.get(Settings.ISOLATION) : "read committed";
+        return (queried ? readCommitted : !settings.current.isRepeatableRead())
+                ? Isolation.READ_COMMITTED
+                : Isolation.REPEATABLE_READ;
     }
 
     /** Sets the default level outside the transaction's control. The current transaction takes it too, if that is still possible. */
     void setIsolation(String level) {
-        boolean appliesNow = !queried || (level.equals(Settings.REPEATABLE_READ) && readsOneVersion());
         changeEverySnapshot(values -> {
             Settings next = values.with(Settings.DEFAULT_ISOLATION, List.of(level));
-            return appliesNow ? next.with(Settings.ISOLATION, List.of(level)) : next;
+            return queried ? next : next.with(Settings.ISOLATION, List.of(level));
         });
-        reportedRepeatableRead &= queried;
     }
 
     /** Sets a value that no rollback undoes. */
@@ -235,21 +189,16 @@ final class TransactionSettings implements SessionState {
         memory.grow(next, savepointBytes());
         if (Settings.isMode(name)) {
             checkMode(name, next);
-            reportedRepeatableRead &= queried || !name.equals(Settings.ISOLATION);
         }
         settings = new Snapshot(next,
                 local || Settings.isMode(name) ? settings.afterCommit : settings.afterCommit.withValueOf(name, next));
-        if (name.equals(Settings.ISOLATION) || name.equals(Settings.DEFAULT_ISOLATION)) {
-            notifyIfIgnored(name);
-        }
     }
 
     /** A transaction can become read-only at any time. Other modes are fixed by its first query, and inside a subtransaction. */
     private void checkMode(String name, Settings next) {
         boolean becomesWritable = settings.current.readOnly() && !next.readOnly();
         boolean restricted = becomesWritable || name.equals(Settings.DEFERRABLE)
-                || !next.get(Settings.ISOLATION).equals(settings.current.get(Settings.ISOLATION))
-                || (advanced && next.requestsRepeatableRead());
+                || !next.get(Settings.ISOLATION).equals(settings.current.get(Settings.ISOLATION));
         if (restricted && (queried || !savepoints.isEmpty())) {
             throw SqlState.ACTIVE_TRANSACTION.failure(queried
                     ? name + " must be set before any query of the transaction"
@@ -264,16 +213,13 @@ final class TransactionSettings implements SessionState {
 
     /** Records the time of BEGIN, unless the transaction has started earlier. */
     void begin() {
-        if (fixesTime && startMillis == null) {
+        if (startMillis == null) {
             startMillis = clock.wallMillis();
         }
     }
 
     @Override
     public long nowMillis(long statementMillis) {
-        if (!fixesTime) {
-            return statementMillis;
-        }
         if (startMillis == null) {
             startMillis = statementMillis;
         }
@@ -317,8 +263,6 @@ final class TransactionSettings implements SessionState {
         memory.endTransaction(settings.current);
         startMillis = null;
         queried = false;
-        advanced = false;
-        reportedRepeatableRead = false;
     }
 
     // ---- savepoints -------------------------------------------------------------------------------------------

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -23,12 +24,10 @@ public final class SettingRegistry {
     /** The setting that lists the names of built-in tables which may mean another user's table or view. */
     public static final String ACCEPTED_NAMES = "nokv.accepted_names";
 
-    /** The setting that makes a requested READ COMMITTED read a new version in each statement. */
+    /** A setting that chose between behaviors in release 0.9.0, and now accepts only {@code on}. */
     public static final String READ_COMMITTED = "nokv.read_committed";
-
-    /** The read-only setting that shows whether the database was in PostgreSQL mode when the session began. */
-    public static final String POSTGRES_MODE = "nokv.postgres_mode";
-    public static final String REGEX_RULES = "nokv.regex_rules";
+    /** The settings that have only one value now. A value that an earlier release has stored for a user is ignored. */
+    public static final Set<String> IGNORED_FOR_USERS = Set.of(Dialect.SETTING, READ_COMMITTED);
 
     /** The setting that decides whether statements that differ in their constants share a plan. */
     public static final String PLAN_CACHE_MODE = "plan_cache_mode";
@@ -51,18 +50,18 @@ public final class SettingRegistry {
             fixed("lc_collate", "C"),
             fixed("lc_ctype", "C"),
             fixed("block_size", "8192"),
-            fixed(POSTGRES_MODE, "off"),
-            fixed(REGEX_RULES, "dialect"),
+            fixed("nokv.postgres_mode", "on"),
+            fixed("nokv.regex_rules", "dialect"),
 
             // The session
-            of(Dialect.SETTING, "nokv", (_, text, _) -> Dialect.parse(text).label()),
+            of(Dialect.SETTING, "postgresql", (_, text, _) -> Dialect.parse(text).label()),
             of(SNAPSHOT, "", TEXT),
             of(SNAPSHOT_VIEWS, "off", BOOLEAN),
             of(ACCEPTED_NAMES, "", TEXT),
             of("application_name", "", TEXT).asReported(),
             of("TimeZone", "UTC", (_, text, _) -> TimeZones.parse(text).name()).asReported(),
             of("DateStyle", "ISO, MDY", (_, text, current) -> SettingRules.dateStyle(text, current)).asReported(),
-            of("search_path", "nokv", (_, text, _) -> SettingRules.searchPath(text)),
+            of("search_path", "public, nokv", (_, text, _) -> SettingRules.searchPath(text)),
             of("client_encoding", "UTF8", (name, text, _) -> SettingRules.encoding(name, text)).asReported(),
             of("client_min_messages", "notice", (name, text, _) -> SettingRules.messageLevel(name, text)),
             of("backslash_quote", "safe_encoding", (name, text, _) -> SettingRules.backslashQuote(name, text)),
@@ -72,13 +71,13 @@ public final class SettingRegistry {
             of("idle_session_timeout", "0", TIMEOUT),
 
             // Transactions. Only SERIALIZABLE defers.
-            of(Settings.ISOLATION, Settings.REPEATABLE_READ, ISOLATION),
+            of(Settings.ISOLATION, "read committed", ISOLATION),
             of(Settings.READ_ONLY, "off", BOOLEAN),
             of(Settings.DEFERRABLE, "off", BOOLEAN),
-            of(Settings.DEFAULT_ISOLATION, Settings.REPEATABLE_READ, ISOLATION),
+            of(Settings.DEFAULT_ISOLATION, "read committed", ISOLATION),
             of("default_transaction_read_only", "off", BOOLEAN).asReported(),
             of("default_transaction_deferrable", "off", BOOLEAN),
-            of(READ_COMMITTED, "off", BOOLEAN),
+            of(READ_COMMITTED, "on", SettingRegistry::readCommitted),
 
             // Execution
             of("max_parallel_workers_per_gather", "1", integer(0, 1_024)),
@@ -159,6 +158,15 @@ public final class SettingRegistry {
 
     private static Setting.Rule unchanged(Setting.Rule rule) {
         return (name, text, current) -> SettingRules.only(name, rule.canonical(name, text, current), current);
+    }
+
+    private static String readCommitted(String name, String text, String current) {
+        if (!SettingRules.onOrOff(name, text).equals(current)) {
+            throw SqlState.INVALID_PARAMETER.failure("invalid value for parameter \"" + name + "\": \"" + text + "\"")
+                    .withHint("release 0.10.0 removed this value; to read one snapshot in each transaction, set"
+                            + " default_transaction_isolation = 'repeatable read'");
+        }
+        return current;
     }
 
     private static Setting.Rule oneOf(String... choices) {

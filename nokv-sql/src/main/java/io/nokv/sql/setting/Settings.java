@@ -1,7 +1,6 @@
 package io.nokv.sql.setting;
 
 import io.nokv.sql.api.SqlFailure;
-import io.nokv.sql.type.Dialect;
 import java.time.ZoneId;
 import java.util.Collections;
 import java.util.List;
@@ -21,18 +20,10 @@ public final class Settings {
     public static final String DEFAULT_ISOLATION = "default_transaction_isolation";
     public static final String REPEATABLE_READ = "repeatable read";
 
-    private static final List<String> OMITTED_UNTIL_SET = List.of(Dialect.SETTING, ISOLATION, DEFAULT_ISOLATION);
-
-    /**
-     * Omits the dialect and the isolation levels until they are set. Choosing {@code nokv} changes the meaning of LIKE, and a transaction that requests
-     * REPEATABLE READ is stricter than one that requests nothing.
-     */
     private final Map<String, String> values;
     private final ZoneId zone;
     private final boolean readOnly;
-    private final boolean isPostgresMode;
-    private final boolean requestsRepeatableRead;
-    private final boolean grantsReadCommitted;
+    private final boolean isRepeatableRead;
     private final long timeoutMillis;
     private final long lockTimeoutMillis;
     private final long idleInTransactionMillis;
@@ -42,10 +33,7 @@ public final class Settings {
         this.values = Collections.unmodifiableMap(values);
         this.zone = zone;
         readOnly = get(READ_ONLY).equals("on");
-        isPostgresMode = get(SettingRegistry.POSTGRES_MODE).equals("on");
-        requestsRepeatableRead = REPEATABLE_READ.equals(values.get(ISOLATION));
-        grantsReadCommitted = !get(ISOLATION).equals(REPEATABLE_READ)
-                && get(SettingRegistry.READ_COMMITTED).equals("on");
+        isRepeatableRead = get(ISOLATION).equals(REPEATABLE_READ);
         timeoutMillis = SettingRules.millis("statement_timeout", get("statement_timeout"));
         lockTimeoutMillis = SettingRules.millis("lock_timeout", get("lock_timeout"));
         idleInTransactionMillis = SettingRules.millis("idle_in_transaction_session_timeout",
@@ -57,39 +45,9 @@ public final class Settings {
     public static Settings defaults(String user, ZoneId zone) {
         Map<String, String> values = new TreeMap<>();
         SettingRegistry.all().forEach(setting -> values.put(setting.key(), setting.initial()));
-        OMITTED_UNTIL_SET.forEach(values::remove);
         values.put("session_authorization", user);
         values.put("timezone", zone.getId().equals("Z") ? "UTC" : zone.getId());
         return new Settings(values, zone);
-    }
-
-    /** Returns the defaults of a database in PostgreSQL mode, except for the isolation level. */
-    public Settings inPostgresMode() {
-        return put(SettingRegistry.POSTGRES_MODE, "on").put(Dialect.SETTING, Dialect.POSTGRESQL.label())
-                .put(SettingRegistry.READ_COMMITTED, "on").put("search_path", "public, nokv");
-    }
-
-    /** Returns the settings of a database whose regular expressions have the rules of release 0.6.0. */
-    public Settings withRe2() {
-        return put(SettingRegistry.REGEX_RULES, "re2");
-    }
-
-    public boolean isPostgresMode() {
-        return isPostgresMode;
-    }
-
-    /** Applies the values of the server's configuration. The dialect {@code nokv} stays unset, so that LIKE keeps the escapes of its protocol. */
-    public Settings withServerDefaults(Map<String, String> defaults) {
-        Settings next = withAll(defaults);
-        return next.get(Dialect.SETTING).equals(Dialect.NOKV.label()) ? next.put(Dialect.SETTING, null) : next;
-    }
-
-    /** Makes READ COMMITTED the default level in PostgreSQL mode, unless a level is set or the session would ignore this one. */
-    public Settings withDefaultIsolation() {
-        return isPostgresMode() && !values.containsKey(DEFAULT_ISOLATION)
-                && get(SettingRegistry.READ_COMMITTED).equals("on")
-                        ? put(DEFAULT_ISOLATION, "read committed")
-                        : this;
     }
 
     /**
@@ -203,7 +161,7 @@ public final class Settings {
         return values.containsKey(name) ? values.get(name) : SettingRegistry.get(name).initial();
     }
 
-    /** Returns the values for the engine, which applies its own default if no dialect was chosen. */
+    /** Returns all values by their names. */
     public Map<String, String> chosen() {
         return values;
     }
@@ -212,19 +170,9 @@ public final class Settings {
         return zone;
     }
 
-    /** Returns whether the client has named the level of the current transaction, and it is REPEATABLE READ. */
-    public boolean requestsRepeatableRead() {
-        return requestsRepeatableRead;
-    }
-
-    /** Returns whether the current transaction has requested a weaker level, and the session honours such requests. */
-    public boolean grantsReadCommitted() {
-        return grantsReadCommitted;
-    }
-
-    /** Returns whether an isolation setting requests a weaker level, and the session ignores such requests. */
-    public boolean ignoresLevel(String name) {
-        return !get(name).equals(REPEATABLE_READ) && !get(SettingRegistry.READ_COMMITTED).equals("on");
+    /** Returns whether the level of the current transaction is REPEATABLE READ. */
+    public boolean isRepeatableRead() {
+        return isRepeatableRead;
     }
 
     /** Returns whether the current transaction is read-only. */

@@ -44,7 +44,7 @@ public final class Constraints {
         if (column.id().hasTimes()) {
             return column.hasExactTimes()
                     ? TimeValues.round(column.id(), value, column.timeDigits())
-                    : TimeValues.limit(column.id(), value, false);
+                    : TimeValues.toMillis(column.id(), value);
         }
 
         if (column.enumType() != null) {

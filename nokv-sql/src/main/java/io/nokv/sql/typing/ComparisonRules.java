@@ -311,7 +311,7 @@ public final class ComparisonRules {
 
     private static Resolution.Builder matching(SqlOperator operator) {
         return (rex, type, values) -> {
-            Dialect dialect = Dialect.exact(rex.getTypeFactory());
+            Dialect dialect = Dialect.exact(rex.getTypeFactory()).ofLike();
             RexNode pattern = values.size() == 2 && dialect == Dialect.NOKV_WITH_LIKE_ESCAPES
                     ? quoteLoneBackslashes(rex, values.get(1))
                     : values.get(1);

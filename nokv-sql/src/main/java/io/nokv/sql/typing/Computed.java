@@ -35,11 +35,8 @@ public final class Computed extends SqlFunction implements SelfCompiled {
     @FunctionalInterface
     public interface OfCatalog extends SelfCompiled {}
 
-    /** The functions whose values depend on the dialect although their operands and types are equal. */
-    private static final Set<String> OF_DIALECT = Set.of("CAST", "CONCAT", "CONCAT_WS", "UPPER", "LOWER", "TO_CHAR",
-            "~", "!~", "~*", "!~*", "SIMILAR TO", "NOT SIMILAR TO", "SUBSTRING", "REGEXP_LIKE", "REGEXP_REPLACE",
-            "REGEXP_SUBSTR", "REGEXP_INSTR", "REGEXP_COUNT", "regexp_match", "regexp_matches", "regexp_split_to_array",
-            "regexp_split_to_table");
+    /** The functions without regular expressions whose values depend on the dialect although their operands and types are equal. */
+    private static final Set<String> OF_DIALECT = Set.of("CAST", "CONCAT", "CONCAT_WS", "UPPER", "LOWER", "TO_CHAR");
 
     private final boolean dynamic;
     private final SelfCompiled implementation;
@@ -84,9 +81,10 @@ public final class Computed extends SqlFunction implements SelfCompiled {
 
     /** Returns this operator under another name if it belongs to a view of another dialect, so that Calcite does not merge it with the statement's. */
     public Computed inDialectOf(RelDataTypeFactory types) {
-        return OF_DIALECT.contains(getName()) && types instanceof TypeFactory factory
-                && factory.dialect().base() != Dialect.of(types)
-                        ? new Computed(getName() + "_" + Dialect.of(types), dynamic, implementation)
+        Dialect dialect = Dialect.exact(types).ofFunctions();
+        return types instanceof TypeFactory factory && factory.dialect().ofFunctions() != dialect
+                && (OF_DIALECT.contains(getName()) || Dialect.mayUseRegex(getName()))
+                        ? new Computed(getName() + "_" + dialect, dynamic, implementation)
                         : this;
     }
 

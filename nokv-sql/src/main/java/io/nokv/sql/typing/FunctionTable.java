@@ -1,6 +1,8 @@
 package io.nokv.sql.typing;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.expr.Frame;
+import io.nokv.sql.expr.MatchContext;
 import io.nokv.sql.type.Dialect;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -59,8 +61,14 @@ public final class FunctionTable {
                 _ -> EnumSet.noneOf(Effect.class));
     }
 
+    /** Returns the {@linkplain Dialect#base base} dialect. */
     public Dialect dialect() {
-        return dialect;
+        return dialect.base();
+    }
+
+    /** Returns the context in which a function of this table evaluates a regular expression. */
+    public MatchContext matchContext(Frame frame) {
+        return frame.in(dialect);
     }
 
     /** Adds a function that is NULL if an argument is NULL, and may be NULL otherwise. */

@@ -77,7 +77,7 @@ public abstract class TypedValidator extends SqlValidatorImpl {
     }
 
     FunctionTable functions() {
-        return functions.apply(Dialect.of(typeFactory));
+        return functions.apply(Dialect.exact(typeFactory).ofFunctions());
     }
 
     private SqlNode withTypedCalls(SqlNode tree) {

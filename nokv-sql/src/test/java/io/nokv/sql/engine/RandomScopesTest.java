@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
-import io.nokv.sql.catalog.CompetingColumns;
+import io.nokv.sql.catalog.SystemColumnList;
+import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.catalog.TableFunction;
 import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
@@ -15,12 +18,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Puts a name into a random place of a subquery, below a query whose table may have that name too. Qualifying it with its innermost table must not change
- * the result, unless the bare name fails as ambiguous. {@code -Dnokv.seconds=600} runs longer.
+ * the result, in a statement or in a view. {@code -Dnokv.seconds=600} runs longer.
  */
 @Tag(Tier.INTEGRATION)
 class RandomScopesTest {
@@ -63,8 +67,7 @@ class RandomScopesTest {
             Map<String, Integer> counts = new TreeMap<>();
             List<String> differences = new ArrayList<>();
             do {
-                try (SqlUnderTest sql = new SqlUnderTest(TestStore.KV.namespace(),
-                        counts.isEmpty() || random.nextBoolean())) {
+                try (SqlUnderTest sql = SqlUnderTest.open(TestStore.KV)) {
                     fill(sql);
                     for (int i = 0; i < 200; i++) {
                         counts.merge(compare(sql, random, differences), 1, Integer::sum);
@@ -73,7 +76,7 @@ class RandomScopesTest {
                 assertEquals(List.of(), differences);
             } while (System.nanoTime() - end < 0);
             System.out.println(counts);
-            assertTrue(Math.min(counts.get("ambiguous"), counts.get("equal")) > counts.getOrDefault("invalid", 0),
+            assertTrue(Math.min(counts.get("contested"), counts.get("equal")) > counts.getOrDefault("invalid", 0),
                     counts::toString);
         });
     }
@@ -92,7 +95,8 @@ class RandomScopesTest {
         String relation = random.nextBoolean() ? "files" : pick(List.copyOf(ITEMS.keySet()), random);
         String item = pick(ITEMS.get(relation), random);
         boolean isSystem = random.nextInt(4) > 0;
-        String name = pick(isSystem ? CompetingColumns.of(relation) : sql.columns("SELECT * FROM " + item), random);
+        List<String> system = systemColumns(item);
+        String name = pick(isSystem && !system.isEmpty() ? system : sql.columns("SELECT * FROM " + item), random);
         boolean competes = random.nextInt(3) > 0;
         sql.update("DROP TABLE IF EXISTS o");
         sql.update("CREATE TABLE o (k int PRIMARY KEY, r text, \"" + (competes ? name : "other") + "\" text)");
@@ -102,17 +106,31 @@ class RandomScopesTest {
         String expected = result(sql, statement.replace("$", "i." + name));
         String actual = result(sql, bare);
         boolean isInvalid = !expected.startsWith("[");
-        if (isInvalid ? actual.startsWith("[") : !actual.equals(isSystem && competes ? "42702" : expected)) {
+        if (isInvalid ? actual.startsWith("[") : !actual.equals(expected)) {
             differences.add("\n" + bare + (competes ? "" : " without an outer column") + " gives " + actual
                     + ", and qualified " + expected);
         }
-        return isInvalid ? "invalid" : actual.equals(expected) ? "equal" : "ambiguous";
+        if (!isInvalid && bare.startsWith("SELECT") && !bare.contains("DRAFT_CONFLICTS")) {
+            String ofView = result(sql, "CREATE VIEW v (c) AS " + bare, "TABLE v");
+            if (!ofView.equals(expected)) {
+                differences.add("\nthe view " + bare + " gives " + ofView + ", and qualified " + expected);
+            }
+        }
+        return isInvalid ? "invalid" : isSystem && competes ? "contested" : "equal";
     }
 
-    private static String result(SqlUnderTest sql, String statement) {
+    private static List<String> systemColumns(String item) {
+        String name = item.replaceAll("^\\w+\\.|[ (].*", "").toLowerCase(Locale.ROOT);
+        return Stream.of(TableFunction.values()).filter(function -> function.name().equalsIgnoreCase(name)).findFirst()
+                .map(function -> function.columns().stream().filter(TableColumn::isSystem).map(TableColumn::name)
+                        .toList())
+                .orElseGet(() -> SystemColumnList.of(name).stream().map(Column::label).toList());
+    }
+
+    private static String result(SqlUnderTest sql, String... statements) {
         sql.update("BEGIN");
         try {
-            return sql.lines(statement).toString();
+            return Stream.of(statements).map(statement -> sql.lines(statement).toString()).toList().getLast();
         } catch (SqlFailure e) {
             return e.sqlState();
         } finally {

@@ -31,8 +31,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Scripts in {@code src/test/resources/sql}: a statement that ends with ';', then what it answers: rows behind "> ", the
  * count of a change behind "= ", a failure behind "! ". EXPLAIN makes plans part of the scripts. Every script begins with
  * the tree of {@link #plantTree}. {@code -Drewrite=true} writes the present answers into the scripts; read the diff.
- * <p>
- * The answers are those of a project's configuration. Each script also runs in the earlier configuration, whose answer follows in comments if it differs.
  */
 @Tag(Tier.SYSTEM_CASES)
 @ParameterizedClass
@@ -43,7 +41,6 @@ final class SqlScriptTest {
     private TestStore store;
 
     private static final Path SCRIPTS = SourceTree.resolve("nokv-sql/src/test/resources/sql");
-    private static final String EARLIER = "# earlier: ";
 
     /** Versions count the milliseconds of the tests' clock, which stands, in their upper bits; the rest is the store's own. */
     private static final Pattern VERSION = Pattern
@@ -62,15 +59,11 @@ final class SqlScriptTest {
         String wanted = Files.readString(SCRIPTS.resolve(script));
         StringBuilder actual = new StringBuilder();
         try (SqlUnderTest sql = SqlUnderTest.open(store);
-                SqlSession plain = sql.openPlainSession();
-                SqlUnderTest earlier = SqlUnderTest.openEarlier(store);
-                SqlSession earlierPlain = earlier.openPlainSession()) {
-            plantTree(earlier.fs);
+                SqlSession plain = sql.openPlainSession()) {
             plantTree(sql.fs);
             StringBuilder statement = new StringBuilder();
             for (String line : wanted.lines().toList()) {
-                if (line.startsWith("> ") || line.equals(">") || line.startsWith("! ") || line.startsWith("= ")
-                        || line.startsWith(EARLIER)) {
+                if (line.startsWith("> ") || line.equals(">") || line.startsWith("! ") || line.startsWith("= ")) {
                     continue;
                 }
                 actual.append(line).append('\n');
@@ -81,15 +74,9 @@ final class SqlScriptTest {
                 if (line.stripTrailing().endsWith(";")) {
                     List<String> answered = answer(sql, sql.session, statement.toString());
                     answered.forEach(each -> actual.append(each).append('\n'));
-                    List<String> before = answer(earlier, earlier.session, statement.toString());
-                    if (!withoutVersions(before.toString()).equals(withoutVersions(answered.toString()))) {
-                        (before.isEmpty() ? List.of("no rows") : before)
-                                .forEach(each -> actual.append(EARLIER).append(each).append('\n'));
-                    }
                     // The other session does not have the temporary tables.
                     if (!script.equals("temporary.iq")) {
                         sameWithoutRewriting(sql, plain, statement.toString(), answered);
-                        sameWithoutRewriting(earlier, earlierPlain, statement.toString(), before);
                     }
                     statement.setLength(0);
                 }

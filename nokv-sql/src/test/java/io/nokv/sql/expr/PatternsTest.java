@@ -31,7 +31,7 @@ final class PatternsTest {
         Patterns.Cache cache = new Patterns.Cache(dialect);
         try {
             return List.of("", "a", "A", "aab", "b-a", "]", "a{01}", ":\t.").stream()
-                    .filter(text -> Patterns.isFound(cache, MatchContext.of(() -> {}), text, pattern, "")).toList()
+                    .filter(text -> Patterns.isFound(cache, () -> {}, text, pattern, "")).toList()
                     .toString();
         } catch (SqlFailure e) {
             return e.sqlState();
@@ -41,7 +41,7 @@ final class PatternsTest {
     @Test
     void theGroupsOfALongMatchNeedNoBacktracking() {
         assertEquals("a",
-                Patterns.first(new Patterns.Cache(Dialect.POSTGRESQL), MatchContext.of(() -> {}), "a".repeat(200_000),
+                Patterns.first(new Patterns.Cache(Dialect.POSTGRESQL), () -> {}, "a".repeat(200_000),
                         "(a|a.*b|(a*)*c)*", true));
     }
 
@@ -54,10 +54,10 @@ final class PatternsTest {
         for (Dialect dialect : List.of(Dialect.NOKV, Dialect.POSTGRESQL)) {
             Patterns.Cache cache = new Patterns.Cache(dialect);
             assertThrows(CancellationException.class,
-                    () -> Patterns.first(cache, MatchContext.of(cancelled), text, "a|a.*b", false));
-            assertEquals(1, Patterns.count(cache, MatchContext.of(cancelled), text, "^a"));
-            assertEquals(0, Patterns.count(cache, MatchContext.of(cancelled), text, "(^b)c"));
-            assertEquals("c", Patterns.first(cache, MatchContext.of(() -> {}), text + "bc", "ab(.)", true));
+                    () -> Patterns.first(cache, cancelled::run, text, "a|a.*b", false));
+            assertEquals(1, Patterns.count(cache, cancelled::run, text, "^a"));
+            assertEquals(0, Patterns.count(cache, cancelled::run, text, "(^b)c"));
+            assertEquals("c", Patterns.first(cache, () -> {}, text + "bc", "ab(.)", true));
         }
     }
 
@@ -65,7 +65,7 @@ final class PatternsTest {
     void aReplacementStopsAtTheLimitOfAText() {
         assertEquals("54000",
                 assertThrows(SqlFailure.class,
-                        () -> Patterns.replace(new Patterns.Cache(Dialect.POSTGRESQL), MatchContext.of(() -> {}),
+                        () -> Patterns.replace(new Patterns.Cache(Dialect.POSTGRESQL), () -> {},
                                 "a".repeat(100_000), ".*", "\\&".repeat(100_000), ""))
                         .sqlState());
     }

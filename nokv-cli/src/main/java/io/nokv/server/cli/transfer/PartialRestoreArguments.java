@@ -32,7 +32,7 @@ final class PartialRestoreArguments {
             + "superuser.")
     boolean withGrants;
 
-    @Option(names = "--dialect", paramLabel = "NAME", description = "The SQL dialect, nokv or postgresql, for restored views, defaults and checks that have recorded none.")
+    @Option(names = "--dialect", paramLabel = "NAME", description = "The SQL dialect, nokv or postgresql, for restored views, defaults and checks that have recorded none. Default: the default dialect of the backed-up database.")
     @Nullable
     String dialect;
 

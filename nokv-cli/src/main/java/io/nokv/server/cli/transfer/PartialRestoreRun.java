@@ -5,7 +5,6 @@ import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.LabelResolver;
-import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.OwnedKind;
 import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.server.backup.BackupDirectory;
@@ -20,7 +19,6 @@ import io.nokv.server.cli.support.NamespaceArguments;
 import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.OpenNamespace;
 import io.nokv.server.cli.support.Terminal;
-import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.trees.PartialRestore;
@@ -108,20 +106,12 @@ record PartialRestoreRun(Terminal terminal, PartialRestoreArguments part, Namesp
         String into = part.toMount == null ? mount() : part.toMount;
         String to = part.to == null ? path() : part.to;
         byte[] toPath = NamespacePath.bytes(to);
-        boolean isNew = where.address() == null && (where.dataGiven() || !where.config().store().isElsewhere())
-                && DataDirectory.isVacant(where.dataDirectory());
         ContentOptions options = ContentOptions.DEFAULT.withS3(s3.settings());
         try (OpenNamespace open = where.openOrCreate();
                 MountContents contents = MountContents.open(source.namespace(), mount(), options)) {
-            if (isNew && open.namespace() instanceof LocalNamespace created) {
-                if (source.namespace().isPostgresMode()) {
-                    created.enablePostgresMode();
-                }
-                created.setUsesRe2(source.namespace().usesRe2());
-            }
             PartialRestore restore = new PartialRestore(source,
                     new RestoreTarget(open.namespace(), into, options, this::warn),
-                    mount() + " " + moment, part.dialect == null ? null : Dialect.parse(part.dialect));
+                    mount() + " " + moment, part.dialect == null ? null : Dialect.valueOf(part.dialect.toUpperCase(Locale.ROOT)));
             if (part.table != null) {
                 terminal.out()
                         .println("restored table " + restore.table(part.table, part.withGrants) + " in mount " + into

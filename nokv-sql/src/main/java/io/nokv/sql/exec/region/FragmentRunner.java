@@ -21,7 +21,9 @@ import io.nokv.sql.exec.ScanExtent;
 import io.nokv.sql.exec.StatementFragments;
 import io.nokv.sql.expr.ObjectNames;
 import io.nokv.sql.expr.ValueCodec;
+import io.nokv.sql.type.Dialect;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -99,7 +101,7 @@ public final class FragmentRunner implements RegionScans.Program {
         fragment.statement().text().write(out);
         out.varint(fragment.number()).u64(fragment.digest());
         ValueCodec.writeRow(out, new Object[]{x.mount(), x.user(), x.zone().getId(), x.isOfPostgres(), x.nowMillis(),
-                x.statementMillis(), x.isPostgresMode(), x.usesRe2()});
+                x.statementMillis(), true, false});
         try {
             ValueCodec.writeRow(out, parameters);
         } catch (ValueCodec.UnsupportedValueException _) {
@@ -178,7 +180,10 @@ public final class FragmentRunner implements RegionScans.Program {
             long digest = in.u64();
             Call call = new Call(ValueCodec.readRow(in), ValueCodec.readRow(in), ScanExtent.read(in),
                     in.varint(MAX_RESULT_BYTES));
-            Fragment fragment = planner.apply(text, in.rest()).find(number, digest);
+            byte[] relations = in.rest();
+            Fragment fragment = hasRemovedRules(call.session, text, relations)
+                    ? null
+                    : planner.apply(text, relations).find(number, digest);
             return fragment == null ? null : run(fragment, view, call, stopWhen);
         } catch (RuntimeException | StackOverflowError e) {
             if (e instanceof NamespaceException && e.getCause() instanceof NokvException below
@@ -192,12 +197,20 @@ public final class FragmentRunner implements RegionScans.Program {
         }
     }
 
+    /**
+     * Returns whether the result could depend on rules that only a session of release 0.9.0 can have: no PostgreSQL
+     * mode, or RE2 for every regular expression.
+     */
+    private static boolean hasRemovedRules(Object[] session, StatementFragments.Text text, byte[] relations) {
+        return !(Boolean) session[6] || ((Boolean) session[7] && (Dialect.mayUseRegex(text.sql())
+                || Dialect.mayUseRegex(new String(relations, StandardCharsets.ISO_8859_1))));
+    }
+
     private byte @Nullable [] run(Fragment fragment, NamespaceView view, Call call,
             Consumer<BooleanSupplier> stopWhen) {
         Object[] session = call.session;
         Execution.Terms terms = new Execution.Terms((String) session[0], (String) session[1],
-                ZoneId.of((String) session[2]), (Boolean) session[3], (Boolean) session[6],
-                () -> (Boolean) session[7],
+                ZoneId.of((String) session[2]), (Boolean) session[3],
                 TIMEOUT_NANOS, memory, EffectScope.AUTOCOMMIT, Integer.MAX_VALUE, FragmentRunner::needsSession,
                 NO_SETTINGS, FragmentRunner::needsSession, null, null, null, null, NO_NAMES, null);
         try (Execution x = new Execution(NO_NAMESPACE, NO_VIEW, ports, terms, call.parameters,

@@ -7,7 +7,6 @@ import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.catalog.ViewSource;
 import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.pgcatalog.Identifiers;
-import io.nokv.sql.pgcatalog.ParsedText;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -73,7 +72,7 @@ public final class DefinitionPrinter {
     }
 
     /** Prints the relations of a bound view so that the text has its original meaning today. A source that is not found stays as it is written. */
-    public DefinitionPrinter relations(ViewDefinition view, RelationShape.Lookup lookup, ParsedText.Schemas schemas) {
+    public DefinitionPrinter relations(ViewDefinition view, RelationShape.Lookup lookup, boolean qualifiesAll) {
         Map<ViewSource.Reference, ViewSource.Match> matches = new HashMap<>();
         view.sources().stream().map(source -> source.resolve(lookup)).filter(Objects::nonNull)
                 .forEach(match -> matches.put(match.source().reference(), match));
@@ -82,8 +81,8 @@ public final class DefinitionPrinter {
             ViewSource.Reference reference = span.reference();
             ViewSource.Match match = matches.get(reference);
             if (match != null) {
-                table(span, match, projected.contains(reference), schemas);
-            } else if (schemas.areSeparate() && span.name().isSimple() && Catalog.isShareable(reference.name())) {
+                table(span, match, projected.contains(reference), qualifiesAll);
+            } else if (span.name().isSimple() && Catalog.isShareable(reference.name())) {
                 boolean isUsers = view.sources().stream().anyMatch(source -> source.reference().equals(reference));
                 setName(span.name(), 1, (isUsers ? "public." : "nokv.") + reference.name());
             }
@@ -117,17 +116,17 @@ public final class DefinitionPrinter {
         return !column.label().equals(column.current().label());
     }
 
-    private void table(TableSpan span, ViewSource.Match match, boolean isProjected, ParsedText.Schemas schemas) {
+    private void table(TableSpan span, ViewSource.Match match, boolean isProjected, boolean qualifiesAll) {
         String written = span.name().names.getLast();
         boolean isRenamed = !match.relation().label().equals(written);
         // A WITH query could have the new name.
-        boolean qualifies = schemas.qualifiesAll() || isRenamed
-                || (schemas.areSeparate() && Catalog.isShareable(written));
+        boolean qualifies = qualifiesAll || isRenamed
+                || Catalog.isShareable(written);
         if (!qualifies && !isProjected) {
             return;
         }
         String name = (qualifies || !span.name().isSimple()
-                ? (match.source().isTemporary() ? TableDefinition.TEMP_SCHEMA : schemas.stored()) + "."
+                ? (match.source().isTemporary() ? TableDefinition.TEMP_SCHEMA : "public") + "."
                 : "")
                 + quoted(match.relation().label());
         parsed.qualifiedColumns().stream()

@@ -12,7 +12,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
@@ -248,8 +247,7 @@ final class RelationStatementParser {
         }
         in.expect("AS");
         Token first = in.peek();
-        Dialect dialect = Stream.of(Dialect.values()).filter(each -> in.gap().strip().equals(each.dumpComment()))
-                .findFirst().orElse(null);
+        Dialect dialect = Dialect.ofDumpComment(in.gap());
         new QueryParser(in).query();
         if (!in.parameters().isEmpty()) {
             throw SqlState.UNDEFINED_PARAMETER.failure("the query of a view cannot have parameters such as $1 or ?;"

@@ -142,14 +142,15 @@ public final class StatementParser {
                     "SELECT table_name FROM information_schema.tables WHERE lower(table_schema) IN ('public', 'nokv')"
                             + " ORDER BY table_name");
         }
-        if (in.isAhead("EXPLAIN", "ALTER", "SYSTEM", "SET")) {
-            return postgresMode(in);
-        }
-        if (in.is("ALTER") && in.is(1, "SYSTEM") && in.is(2, "SET") && in.is(3, "NOKV") && in.is(5, "POSTGRES_MODE")) {
-            return postgresMode(in);
-        }
-        if (in.is("ALTER") && in.is(1, "SYSTEM") && in.is(2, "SET") && in.is(3, "NOKV") && in.is(5, "REGEX_RULES")) {
-            return regexRules(in);
+        if (in.is("ALTER") && in.is(1, "SYSTEM") && in.is(2, "SET") && in.is(3, "NOKV")) {
+            if (in.is(5, "POSTGRES_MODE")) {
+                return restated(in, "nokv.postgres_mode", Set.of("on", "true"),
+                        "every database has PostgreSQL's behavior since release 0.10.0");
+            }
+            if (in.is(5, "REGEX_RULES")) {
+                return restated(in, "nokv.regex_rules", Set.of("dialect"), "queries have PostgreSQL's rules since"
+                        + " release 0.10.0, and stored definitions keep theirs; adapt the patterns of your queries");
+            }
         }
         RelationStatementParser relations = new RelationStatementParser(in);
         if (relations.applies()) {
@@ -186,32 +187,18 @@ public final class StatementParser {
         };
     }
 
-    private static ParsedStatement regexRules(TokenStream in) {
+    private static ParsedStatement restated(TokenStream in, String name, Set<String> accepted, String hint) {
         in.expect("ALTER");
         in.expect("SYSTEM");
         SessionCommand set = Objects.requireNonNull(SessionCommandParser.RULES.get("SET")).apply(in);
         String value = set instanceof SessionCommand.Assign assign
                 ? String.join(", ", assign.assignments().getFirst().values())
                 : "";
-        if (!value.equalsIgnoreCase("re2") && !value.equalsIgnoreCase("dialect")) {
-            throw SqlState.INVALID_PARAMETER
-                    .failure("invalid value for parameter \"nokv.regex_rules\": \"" + value + "\"")
-                    .withHint("use dialect or re2");
+        if (!accepted.contains(value.toLowerCase(Locale.ROOT))) {
+            throw SqlState.INVALID_PARAMETER.failure("invalid value for parameter \"" + name + "\": \"" + value + "\"")
+                    .withHint(hint);
         }
-        return new ParsedStatement.SetRegexRules(value.equalsIgnoreCase("re2"));
-    }
-
-    private static ParsedStatement postgresMode(TokenStream in) {
-        boolean isPreview = in.accept("EXPLAIN");
-        in.expect("ALTER");
-        in.expect("SYSTEM");
-        SessionCommand set = Objects.requireNonNull(SessionCommandParser.RULES.get("SET")).apply(in);
-        if (!(set instanceof SessionCommand.Assign assign)
-                || !assign.assignments().getFirst().name().equalsIgnoreCase("nokv.postgres_mode")
-                || !Set.of(List.of("on"), List.of("true")).contains(assign.assignments().getFirst().values())) {
-            throw SqlState.NOT_SUPPORTED.failure("nokv.postgres_mode can only be set to on; it cannot be turned off");
-        }
-        return new ParsedStatement.EnablePostgresMode(isPreview);
+        return new ParsedStatement.RestatedSetting();
     }
 
     /** SELECT INTO becomes CREATE TABLE AS. Blanks replace the INTO clause, so that errors keep their positions. */

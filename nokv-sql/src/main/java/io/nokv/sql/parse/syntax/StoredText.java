@@ -189,7 +189,7 @@ public final class StoredText implements ParsedText {
         return bounds.contains(value);
     }
 
-    /** Returns the values of the strings in their order. */
+    @Override
     public List<String> strings() {
         return strings.stream().map(Token::value).toList();
     }
@@ -221,7 +221,7 @@ public final class StoredText implements ParsedText {
                 && isDialectNeutral();
     }
 
-    /** Returns whether the text has the same values in every dialect. It may return false for one that does. */
+    @Override
     public boolean isDialectNeutral() {
         return DialectNeutrality.holdsFor(tree);
     }
@@ -245,42 +245,59 @@ public final class StoredText implements ParsedText {
                             && byStart.compare(tokens.get(i).position(), key.getParserPosition()) < 0)
                     .max()
                     .orElseThrow();
-            // The planner keeps the case of an unquoted alias, which PostgreSQL folds.
-            String alias = key.names.getFirst();
-            String table = text.contains(CopyStatement.quoted(alias)) ? alias : alias.toLowerCase(Locale.ROOT);
             byOffset.computeIfAbsent(tokens.get(tokens.get(by + 1).key().equals("ALL") ? by + 1 : by).end(),
                     _ -> new LinkedHashSet<>())
-                    .add(" " + CopyStatement.quoted(table) + "." + CopyStatement.quoted(key.names.getLast()) + ",");
+                    .add(" " + CopyStatement.quoted(spelling(key.names.getFirst())) + "."
+                            + CopyStatement.quoted(key.names.getLast()) + ",");
         }
         StringBuilder complete = new StringBuilder(text);
         byOffset.forEach((offset, added) -> complete.insert(offset, String.join("", added)));
         return complete.toString();
     }
 
+    /** The planner keeps the case of an unquoted alias, which PostgreSQL folds. */
+    private String spelling(String alias) {
+        return text.contains(CopyStatement.quoted(alias)) ? alias : alias.toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the text with the tables of some columns. Each column has the position of its unqualified name. */
+    public String withTables(List<SqlIdentifier> columns) {
+        DefinitionPrinter printer = printer();
+        for (SqlIdentifier column : columns) {
+            if (!column.isSimple()) {
+                String name = column.names.getLast();
+                printer.setName(new SqlIdentifier(name, column.getParserPosition()), 1,
+                        DefinitionPrinter.quoted(spelling(column.names.getFirst())) + "."
+                                + DefinitionPrinter.quoted(name.toLowerCase(Locale.ROOT)));
+            }
+        }
+        return printer.print();
+    }
+
     public DefinitionPrinter printer() {
         return new DefinitionPrinter(this);
     }
 
-    private DefinitionPrinter printer(ParsedText.Schemas schemas) {
-        return schemas.qualifiesAll() ? printer().qualifyTypes(schemas.stored()) : printer();
+    private DefinitionPrinter printer(boolean qualifiesAll) {
+        return qualifiesAll ? printer().qualifyTypes("public") : printer();
     }
 
     @Override
-    public String print(ParsedText.Schemas schemas) {
-        return printer(schemas).print();
+    public String print(boolean qualifiesAll) {
+        return printer(qualifiesAll).print();
     }
 
     @Override
-    public String print(ViewDefinition view, RelationShape.Lookup lookup, ParsedText.Schemas schemas) {
-        if (view.binding() == null && !schemas.qualifiesAll()) {
+    public String print(ViewDefinition view, RelationShape.Lookup lookup, boolean qualifiesAll) {
+        if (view.binding() == null && !qualifiesAll) {
             return text;
         }
         ViewDefinition bound = view.binding() != null
                 ? view
                 : ViewBinder.bind(view,
                         (name, isTemporary, version) -> isTemporary ? null : lookup.find(name, false, version),
-                        schemas.areSeparate() ? SearchPath.BUILT_IN_FIRST : SearchPath.SHARED);
-        return printer(schemas).relations(bound, lookup, schemas).print();
+                        SearchPath.BUILT_IN_FIRST);
+        return printer(qualifiesAll).relations(bound, lookup, qualifiesAll).print();
     }
 
     String text() {

@@ -8,6 +8,7 @@ import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.RelationStatement.ColumnSpec;
 import io.nokv.sql.parse.RelationStatement.Constraint;
 import io.nokv.sql.parse.TypeName;
+import io.nokv.sql.type.Dialect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -107,7 +108,8 @@ final class TableParser {
             in.expect("SET");
         }
         if (in.accept("DEFAULT")) {
-            return new Alteration.SetDefault(column, sets ? expression() : null);
+            Dialect dialect = Dialect.ofDumpComment(in.gap());
+            return new Alteration.SetDefault(column, sets ? expression() : null, dialect);
         }
         in.expect("NOT", "NULL");
         return new Alteration.SetNotNull(column, sets);
@@ -140,7 +142,8 @@ final class TableParser {
         }
         Constraint constraint = null;
         if (in.acceptUnlisted("CHECK", "(")) {
-            constraint = new RelationStatement.CheckSpec(name, expression(), null);
+            Dialect dialect = Dialect.ofDumpComment(in.gap());
+            constraint = new RelationStatement.CheckSpec(name, expression(), dialect);
             in.expect(")");
         } else if (in.is("UNIQUE") || in.isAhead("PRIMARY", "KEY")) {
             boolean primary = in.is("PRIMARY");
@@ -173,6 +176,7 @@ final class TableParser {
         Identity identity = Identity.NONE;
         boolean notNull = false;
         String initial = null;
+        Dialect dialect = null;
         while (true) {
             Constraint constraint = constraint(name);
             SqlParserPos position = in.position();
@@ -183,12 +187,13 @@ final class TableParser {
             } else if (in.accept("NOT", "NULL")) {
                 notNull = true;
             } else if (in.accept("DEFAULT")) {
+                dialect = Dialect.ofDumpComment(in.gap());
                 initial = expression();
             } else if (in.accept("GENERATED")) {
                 identity = SequenceParser.generated(in);
                 sequence = identity(position).orType(SequenceParser.type(type));
             } else if (!in.accept("NULL")) {
-                return new ColumnSpec(name, type, notNull || sequence != null, initial, sequence, identity,
+                return new ColumnSpec(name, type, notNull || sequence != null, initial, dialect, sequence, identity,
                         constraints);
             }
         }

@@ -40,15 +40,15 @@ record PlanningFrame(Runnable checkPoint, RowMemory rowMemory) implements Frame 
 
     /** Fails, so that the expression is left to the execution. */
     @Override
-    public boolean isPostgresMode() {
-        throw SqlState.NOT_SUPPORTED.failure("the precision of times is not known while a statement is planned");
+    public void requireMicros() {
+        throw SqlState.NOT_SUPPORTED.failure("the literals of the planner have only milliseconds");
     }
 
-    /** Fails, because sessions with different rules can share a plan. */
+    /** Fails, so that regular expressions are left to the execution. */
     @Override
     public boolean usesRe2() {
         throw SqlState.NOT_SUPPORTED
-                .failure("the rules of regular expressions are not known while a statement is planned");
+                .failure("the planner does not evaluate regular expressions");
     }
 
     @Override

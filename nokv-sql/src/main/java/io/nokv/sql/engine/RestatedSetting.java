@@ -3,10 +3,11 @@ package io.nokv.sql.engine;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlResult;
+import io.nokv.sql.error.SqlState;
 import java.util.List;
 
-/** The statement that chooses the rules of a database's regular expressions. */
-record SetRegexRules(String sql, boolean usesRe2) implements PreparedSql {
+/** An ALTER SYSTEM statement that gives a setting its only value, and so changes nothing. */
+record RestatedSetting(String sql) implements PreparedSql {
     @Override
     public Kind kind() {
         return Kind.CHANGE;
@@ -24,9 +25,9 @@ record SetRegexRules(String sql, boolean usesRe2) implements PreparedSql {
 
     SqlResult execute(SessionContext context) {
         context.transaction.requireImmediate("the settings of the database");
-        context.namespace.setUsesRe2(usesRe2);
-        context.state().notice(
-                "the rules apply to new sessions, and existing rows are not checked again; reconnect all clients");
+        if (!context.administers.getAsBoolean()) {
+            throw SqlState.NOT_PERMITTED.failure("only a superuser may run ALTER SYSTEM");
+        }
         return new UpdateResult(0);
     }
 }
