@@ -111,6 +111,8 @@
     <postgres-binaries.version>17.12.0</postgres-binaries.version>
     <postgresql.version>42.7.15</postgresql.version>
     <protobuf.version>4.37.1</protobuf.version>
+    <!-- The oldest runtime that gRPC supports. Generated code rejects a runtime that is older than its compiler. -->
+    <protoc.version>3.25.9</protoc.version>
     <quartz.version>2.5.2</quartz.version>
     <ratis.version>3.3.0</ratis.version>
     <bouncycastle.version>1.87</bouncycastle.version>

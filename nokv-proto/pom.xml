@@ -26,7 +26,7 @@
       <plugin>
         <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protoc>${protobuf.version}</protoc>
+          <protoc>${protoc.version}</protoc>
           <sourceDirectories><sourceDirectory>src/main/proto</sourceDirectory></sourceDirectories>
           <outputDirectory>${project.build.directory}/generated-sources/grpc</outputDirectory>
           <plugins>

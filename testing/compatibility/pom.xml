@@ -31,14 +31,8 @@
           <groupId>io.nokv</groupId><artifactId>nokv-cli</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
-        <dependency>
-          <groupId>io.nokv</groupId><artifactId>nokv-server</artifactId><scope>test</scope>
-          <exclusions><exclusion><groupId>org.slf4j</groupId><artifactId>slf4j-jdk14</artifactId></exclusion></exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.nokv</groupId><artifactId>nokv-examples</artifactId><version>${project.version}</version><scope>test</scope>
-          <exclusions><exclusion><groupId>org.slf4j</groupId><artifactId>slf4j-jdk14</artifactId></exclusion></exclusions>
-        </dependency>
+        <dependency><groupId>io.nokv</groupId><artifactId>nokv-server</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.nokv</groupId><artifactId>nokv-examples</artifactId><version>${project.version}</version><scope>test</scope></dependency>
         <dependency><groupId>io.nokv</groupId><artifactId>nokv-sql</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>com.github.kagkarlsson</groupId><artifactId>db-scheduler</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><scope>test</scope></dependency>

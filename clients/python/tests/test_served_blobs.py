@@ -160,7 +160,7 @@ class ServedTest(MountCase):
         with mock.patch.dict(os.environ, NOKV_BLOB_ACCESS="yes"):
             self.assertReason("INVALID_ARGUMENT", store.uses_server)
 
-    def test_an_earlier_server_is_recognized_and_a_stalled_one_is_left(self):
+    def test_a_stalled_server_is_left(self):
         released = threading.Event()
         server = grpc.server(concurrent.futures.ThreadPoolExecutor(1), [grpc.method_handlers_generic_handler(
             "nokv.fsmeta.v1.FSMetadata", {"ReadBlobs": grpc.unary_unary_rpc_method_handler(lambda *_: bytes(released.wait()))})])
@@ -168,7 +168,6 @@ class ServedTest(MountCase):
         server.start()
         self.addCleanup(lambda: (released.set(), server.stop(None).wait()))
         with nokv.Client(address) as client:
-            self.assertIs(_transfers.Match.EARLIER_SERVER, _transfers.ServedBlobs(client).probe(""))
             with self.assertRaisesRegex(_wire.Failure, "no progress"):
                 client._connection.transfer(address, _wire.Transfer("ReadBlobs", [b"x"], 0.05), ())
 

@@ -12,7 +12,7 @@ from typing import Any, Iterator, Sequence
 
 from nokv._forks import never_finalized_by_child
 from nokv._routing import Destination, Router
-from nokv._wire import MAX_RESPONSE_BYTES, Failure, Metadata, Stream, Tls, Transfer, Wire, is_loopback, open_wire
+from nokv._wire import MAX_RESPONSE_BYTES, RELEASE, Failure, Metadata, Stream, Tls, Transfer, Wire, is_loopback, open_wire
 from nokv.errors import NokvError, UnknownOutcome, error
 from nokv.model import Identity
 
@@ -120,7 +120,7 @@ class Connection:
         self.servers = _parse_servers(servers)
         self.timeout = timeout
         self._tls = tls
-        self._metadata: Metadata = (("nokv-max-response-bytes", str(MAX_RESPONSE_BYTES)),)
+        self._metadata: Metadata = (("nokv-max-response-bytes", str(MAX_RESPONSE_BYTES)), ("nokv-release", RELEASE))
         if user is not None or token_file is not None:
             remote = [server for server in self.servers if not is_loopback(server)]
             if tls is None and remote:

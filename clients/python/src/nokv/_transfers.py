@@ -39,7 +39,6 @@ class Match(enum.Enum):
     SAME = enum.auto()
     ONLY_SERVER = enum.auto()
     NOT_AT_SERVER = enum.auto()
-    EARLIER_SERVER = enum.auto()
 
 
 class _StoreUnreachable(NokvError):
@@ -138,10 +137,6 @@ class ServedBlobs:
             return self._stream("ProbeBlobStore", [request.SerializeToString()], _match, functools.partial(_meet_challenge, directory))
         except _StoreUnreachable:
             return Match.NOT_AT_SERVER
-        except NokvError as error:
-            if error.reason != "UNSUPPORTED":
-                raise
-            return Match.EARLIER_SERVER
 
     def _read_ranges(self, ranges: Sequence[pb.ReadBlobsRequest.Range]) -> list[bytes]:
         parts = []

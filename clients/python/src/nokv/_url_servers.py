@@ -7,7 +7,6 @@ import warnings
 
 from nokv._connection import Connection, Repeat, _parse_servers, as_error
 from nokv._wire import Failure, Tls, is_loopback, open_wire
-from nokv.errors import NokvError
 
 _METHOD = "/nokv.fsmeta.v1.Discovery/GetFingerprint"
 # Longer than gRPC's 20 s for connecting, so that only a reachable server times out.
@@ -40,21 +39,13 @@ class UrlServers:
         self._connection = connection
         self._accepted: set[str] = set()
 
-    def _own_fingerprint(self) -> bytes | None:
-        try:
-            return self._connection.call(_METHOD, b"", Repeat.ALWAYS)
-        except NokvError as error:
-            if error.reason != "UNSUPPORTED":
-                raise
-            return None
-
     def check(self, named: str) -> None:
         """Raises ValueError if the servers have another database, and warns if that is unknown."""
         if named in self._accepted:
             return
         own, others, tls = self._connection.servers, _parse_servers(named), self._connection._tls
         if _addresses(own).isdisjoint(_addresses(others)):
-            expected = self._own_fingerprint()
+            expected = self._connection.call(_METHOD, b"", Repeat.ALWAYS)
             actual = expected and (_fingerprint(others, tls) or _fingerprint(others, None if tls else Tls(None)))
             if not actual:
                 warnings.warn(f"this file system uses {','.join(own)}, and ignores the server {named} of a URL, which it cannot "

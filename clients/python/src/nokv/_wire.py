@@ -21,7 +21,11 @@ import grpc
 
 Metadata = tuple[tuple[str, str], ...]
 
+RELEASE = "0.10.0"
 MAX_RESPONSE_BYTES = 128 << 20
+# The oldest release of a server that this package works with, and a capability that this release has added.
+_OLDEST_SERVER = "0.9.0"
+_REQUIRED_CAPABILITY = b"CHILD_VERSIONS"
 _SERVICE = "/nokv.fsmeta.v1.FSMetadata/"
 _OPTIONS = [
     ("grpc.max_receive_message_length", MAX_RESPONSE_BYTES),
@@ -126,6 +130,11 @@ def _failure(error: Any) -> Failure:
                    trailers.get("nokv-region-unavailable") == "true")
 
 
+def server_too_old(server: str) -> str:
+    return (f"{server} is too old for this client ({RELEASE}), which needs NoKV {_OLDEST_SERVER} or later; upgrade the server, or use "
+            "the client of its release")
+
+
 class _Channels:
     """gRPC in this process."""
 
@@ -135,6 +144,7 @@ class _Channels:
         self._tls = tls
         self._lock = threading.Lock()
         self._channels: dict[tuple[str, bool], Any] = {}
+        self._recent_servers: set[str] = set()
 
     def _channel(self, server: str, for_blobs: bool = False) -> Any:
         key = (server, for_blobs)
@@ -150,6 +160,26 @@ class _Channels:
             return self._channels[key]
 
     def call(self, server: str, method: str, request: bytes, metadata: Metadata, timeout: float) -> bytes:
+        if server not in self._recent_servers and not method.startswith("/"):
+            deadline = time.monotonic() + timeout
+            self._check_release(server, metadata, timeout)
+            timeout = max(0.001, deadline - time.monotonic())
+        return self._call(server, method, request, metadata, timeout)
+
+    def _check_release(self, server: str, metadata: Metadata, timeout: float) -> None:
+        """Fails unless the server is recent enough. An older one would ignore some fields of a request."""
+        login = tuple(header for header in metadata if header[0] in ("authorization", "nokv-data-directory", "nokv-release"))
+        try:
+            names = self._call(server, "GetCapabilities", b"", login, timeout)
+        except Failure as failure:
+            if failure.code != "UNIMPLEMENTED":
+                raise
+            names = b""
+        if _REQUIRED_CAPABILITY not in names:
+            raise Failure("UNIMPLEMENTED", server_too_old(f"the server {server}"), "UNSUPPORTED")
+        self._recent_servers.add(server)
+
+    def _call(self, server: str, method: str, request: bytes, metadata: Metadata, timeout: float) -> bytes:
         try:
             response: bytes = self._channel(server).unary_unary(_path(method))(request, timeout=timeout, metadata=metadata)
             return response

@@ -143,7 +143,7 @@ class AdminCalls(Calls):
     """A group of the methods of `Client`. They apply to the client's mount. A change whose response is lost is `UnknownOutcome`."""
 
     def capabilities(self) -> frozenset[str]:
-        """Returns the names of the server's capabilities. Requires a server of release 0.8.0 or later."""
+        """Returns the names of the server's capabilities."""
         return frozenset(self._call("GetCapabilities", pb.GetCapabilitiesRequest(), pb.GetCapabilitiesResponse).names)
 
     def storage_format(self) -> tuple[int, int]:
@@ -189,10 +189,7 @@ class AdminCalls(Calls):
         request = pb.SetMountStorageRequest(mount=self.mount, storage=pb.MountStorage(
             blob_store=storage.blob_store, location_prefixes=storage.location_prefixes, s3_endpoint=storage.s3_endpoint,
             s3_region=storage.s3_region, inline_bytes=storage.inline_bytes))
-        changed = self._cache(self._call("SetMountStorage", request, pb.MountInfo, Repeat.NEVER))
-        if storage.inline_bytes and not changed.storage.inline_bytes:
-            raise NokvError("UNSUPPORTED", "inline_bytes needs a server of release 0.6.0; the other settings were stored")
-        return changed
+        return self._cache(self._call("SetMountStorage", request, pb.MountInfo, Repeat.NEVER))
 
     def set_option(self, option: Literal["serve_blobs", "posix_defaults", "private_files"], enabled: bool) -> Mount:
         """Turns an option of the mount on or off. Only an administrator may call it."""

@@ -125,10 +125,7 @@ class DraftCalls(TreeCalls):
             raise ValueError("a label must not be empty, and a message needs a label")
         request = pb.MergeDraftRequest(mount=self.mount, version=version, winner=_WINNERS[winner], label=label, message=message,
                                        if_unchanged=if_unchanged)
-        if label or if_unchanged:
-            request.checked_draft = self._inode(path)  # An older server then fails instead of ignoring the options.
-        else:
-            request.draft = self._inode(path)
+        request.checked_draft = self._inode(path)
         result, conflicts = self._merge(request)
         if not result.merged:
             paths = ", ".join(repr(conflict.path or ".") for conflict in conflicts[:_CONFLICTS_IN_MESSAGE])

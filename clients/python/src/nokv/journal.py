@@ -229,11 +229,7 @@ class JournalCalls(Calls):
         request = pb.CreateConsumerRequest(mount=self.mount, name=name, directory=self._inode(path), audit=audit,
                                            after_version=_FROM_OLDEST if after == "oldest" else int(after),
                                            follow_path=follow_path, settings=settings)
-        created = self._call("CreateConsumer", request, pb.ConsumerInfo, Repeat.NEVER)
-        if created.settings != settings or (follow_path.strip("/") and not created.follow_path):
-            self.drop_consumer(name)
-            raise NokvError("UNSUPPORTED", "a consumer with options or a path requires a server of release 0.5.0 or later")
-        return Consumer.parse(created)
+        return Consumer.parse(self._call("CreateConsumer", request, pb.ConsumerInfo, Repeat.NEVER))
 
     def consumers(self) -> list[Consumer]:
         return list(map(Consumer.parse, self._call("ListConsumers", pb.JournalRequest(mount=self.mount), pb.ConsumersResponse).consumers))
@@ -284,8 +280,7 @@ class JournalCalls(Calls):
         request = pb.ReleaseChangesRequest(mount=self.mount, consumer=consumer, ids=[change.id for change in changes],
                                            error=error or "the worker gave no reason",
                                            effect="EFFECT_SET_ASIDE" if set_aside else "EFFECT_COUNT")
-        if not self._call("ReleaseChanges", request, pb.ChangesResponse).failure_recorded:
-            raise NokvError("UNSUPPORTED", "recording a failure requires a server of release 0.5.0 or later")
+        self._call("ReleaseChanges", request, pb.ChangesResponse)
 
     def _sources(self) -> Sequence[pb.SourceInfo]:
         return list(self._call("ListSources", pb.ListSourcesRequest(mount=self.mount), pb.ListSourcesResponse).sources)

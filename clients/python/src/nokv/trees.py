@@ -133,24 +133,13 @@ class TreeCalls(LookupCalls):
     def resolve_version(self, name: str, path: PathLike | None = None) -> ResolvedVersion:
         """Returns the version that a snapshot label or a version number means for a path, which need not exist."""
         request = pb.ResolveVersionRequest(mount=self.mount, name=name, path=None if path is None else path_message(path))
-        try:
-            response = self._call("ResolveVersion", request, pb.ResolveVersionResponse)
-        except NokvError as error:
-            if error.reason != "UNSUPPORTED":
-                raise
-            return self._resolve_without_path(name)
+        response = self._call("ResolveVersion", request, pb.ResolveVersionResponse)
         return ResolvedVersion(response.version, Snapshot.parse(response.snapshot) if response.HasField("snapshot") else None)
 
     def _resolve_path(self, name: str, path: str) -> ResolvedPath:
         """Works like `resolve_version` for a caller that goes on to read the path."""
         request = pb.ResolveVersionRequest(mount=self.mount, name=name, path=path_message(path), resolve_path=True)
-        try:
-            response = self._call("ResolveVersion", request, pb.ResolveVersionResponse)
-        except NokvError as error:
-            if error.reason != "UNSUPPORTED":
-                raise
-            resolved = self._resolve_without_path(name)
-            return ResolvedPath(resolved.version, path, resolved.snapshot)
+        response = self._call("ResolveVersion", request, pb.ResolveVersionResponse)
         return ResolvedPath(response.version, decode(response.path) or path,
                             Snapshot.parse(response.snapshot) if response.HasField("snapshot") else None,
                             tuple(map(decode, response.children)))
@@ -163,18 +152,6 @@ class TreeCalls(LookupCalls):
             if error.reason != "NOT_FOUND" or not version or isinstance(path, Path):
                 raise
         return self._inode(self._resolve_path(str(version), decode(encode(path))).path, version)
-
-    def _resolve_without_path(self, name: str) -> ResolvedVersion:
-        """Resolves a name for a server of release 0.4.0 or earlier, as the clients of those releases do."""
-        if name.isascii() and name.isdigit() and int(name) > 0:
-            return ResolvedVersion(int(name), next((found for found in self.snapshots() if found.version == int(name)), None))
-        newest = {found.root: found for found in sorted(self.snapshots(), key=lambda one: one.version) if name and found.label == name}
-        versions = sorted({found.version for found in newest.values()})
-        if not versions:
-            raise NokvError("SNAPSHOT_NOT_FOUND", f"mount {self.mount} has no snapshot {name!r}")
-        if len(versions) > 1:
-            raise NokvError("INVALID_ARGUMENT", f"snapshots of several directories are labelled {name!r}; use one of {versions}")
-        return ResolvedVersion(versions[0], next(iter(newest.values())))
 
     def retire_snapshot(self, snapshot: Snapshot, *, force: bool = False) -> None:
         """Retires a snapshot. A fixed one needs `force`."""

@@ -300,8 +300,6 @@ class Version:
             label = time.strftime("%Y%m%d-%H%M%S-", time.gmtime()) + secrets.token_hex(3)
         elif "/" in label or "@" in label:
             raise ValueError(f"the label {label!r} must not contain / or @")
-        if "CHILD_VERSIONS" not in self.client.capabilities():
-            raise NokvError("UNSUPPORTED", "publishing a child of a version requires a server of release 0.9.0 or later")
         if pointer is not None:
             self._require_replaceable(pointer)
         patch = self.client.new_child_patch(self._top, label, self.snapshot, message=message)

@@ -9,7 +9,7 @@ import time
 from typing import Iterator
 
 from nokv._connection import Connection, as_error, backoff, is_transient
-from nokv._wire import Failure, Stream
+from nokv._wire import Failure, Stream, server_too_old
 from nokv.errors import NokvError
 from nokv.fsmeta.v1 import fsmeta_pb2 as pb
 from nokv.model import Cursor, Event
@@ -115,7 +115,7 @@ class Watch:
 
     def _deliver(self, response: pb.WatchSubtreeResponse) -> None:
         if self._request.labels and response.HasField("ready") and not response.ready.labels:
-            raise NokvError("UNSUPPORTED", "watching for labels requires a server of release 0.9.0 or later")
+            raise NokvError("UNSUPPORTED", server_too_old("the server"))
         self._request.database_id = self._request.database_id or response.ready.database_id
         for message in response.events:
             self._offer(Event.parse(message, self._request.database_id))

@@ -69,7 +69,6 @@ final class BlobRoute {
                 case ONLY_SERVER -> true;
                 // If neither has the directory, the server's error has the remedy.
                 case NOT_AT_SERVER -> !Files.isDirectory(directory.root());
-                case UNKNOWN -> false;
             };
         }
         CompletableFuture<Boolean> direct = probeBucket();

@@ -12,8 +12,6 @@ import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.Reason;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -76,7 +74,7 @@ final class Stores implements AutoCloseable {
             legacy = new LegacyFiles(List.of(), List.of());
             return;
         }
-        String identity = directoryName(described);
+        String identity = directoryName();
         Path path = directory.toAbsolutePath().normalize();
         Path base = withoutLast(withoutLast(path, identity), CONTENTS);
         Path own = base.resolve(CONTENTS).resolve(identity);
@@ -90,17 +88,8 @@ final class Stores implements AutoCloseable {
     }
 
     /** Returns the name of the mount's part of a given directory. A mount that shares the blobs of another uses that mount's part. */
-    private String directoryName(Mount described) throws IOException {
-        String name;
-        try {
-            name = owner();
-        } catch (NamespaceException e) {
-            if (e.reason() != Reason.UNSUPPORTED) {
-                throw e;
-            }
-            // A server of release 0.3.0 does not know the call, and has no shared blobs.
-            name = mount + "-" + described.registeredAtMillis();
-        }
+    private String directoryName() throws IOException {
+        String name = owner();
         if (!name.matches("\\w[\\w.-]*")) {
             throw new IOException(
                     "the blobs of mount " + mount + " have the owner " + name + ", which names no directory");

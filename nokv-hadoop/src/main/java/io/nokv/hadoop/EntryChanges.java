@@ -1,6 +1,5 @@
 package io.nokv.hadoop;
 
-import io.nokv.content.FileOverwrite;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Change;
@@ -75,23 +74,22 @@ final class EntryChanges {
             throw new NamespaceException(Reason.ALREADY_EXISTS, "the path is the root directory of a mount");
         }
         Change create = creation(path, FileType.FILE, mode, parentMode);
-        FileOverwrite overwrite = new FileOverwrite(namespace, mount, path.entry());
-        return overwrite.commit(steps -> {
-            if (replace && keepsProtection) {
-                if (mustExist) {
-                    steps.add(new Query.LookupPath(mount, path.entry()));
-                }
-                overwrite.addCreation(steps, create);
-            } else {
-                if (replace) {
-                    Change unlink = Change.unlink(mount, path.entry());
-                    steps.add(mustExist ? unlink : unlink.allowingFailure());
-                }
-                steps.add(create);
+        List<Operation> steps = new ArrayList<>();
+        if (replace && keepsProtection) {
+            if (mustExist) {
+                steps.add(new Query.LookupPath(mount, path.entry()));
             }
-            steps.add(new Mutation.WriteContent(mount, Mutation.resultOf(steps.size() - 1),
-                    new ContentChange.Replace(MountContents.EMPTY)));
-        }).entry().attributes();
+            steps.add(create.replacing());
+        } else {
+            if (replace) {
+                Change unlink = Change.unlink(mount, path.entry());
+                steps.add(mustExist ? unlink : unlink.allowingFailure());
+            }
+            steps.add(create);
+        }
+        steps.add(new Mutation.WriteContent(mount, Mutation.resultOf(steps.size() - 1),
+                new ContentChange.Replace(MountContents.EMPTY)));
+        return namespace.transact(steps, null).get(steps.size() - 1).entry().attributes();
     }
 
     /**

@@ -3,7 +3,6 @@ package io.nokv.server.cli;
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.content.s3.S3Settings;
-import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.FormatStatus;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
@@ -101,16 +100,14 @@ final class StatusCommand implements Callable<Integer> {
         if (!namespace.contents().ownership(mount).confirmed()) {
             facts.put("blob_deletion", "suspended in this copy; see nokv mount confirm-blobs");
         }
-        if (namespace.capabilities().contains(Capability.FINALIZED_UPGRADES)) {
-            FormatStatus format = namespace.storageFormat();
-            // An earlier directory is migrated only in memory.
-            facts.put("format", Integer.toString(where.servers() != null || where.isElsewhere()
-                    ? format.active()
-                    : DataDirectory.formatOf(where.dataDirectory())));
-            if (format.isPending()) {
-                facts.put("upgrade", "pending; nokv upgrade activates format " + format.newest()
-                        + ", which earlier releases cannot open");
-            }
+        FormatStatus format = namespace.storageFormat();
+        // An earlier directory is migrated only in memory.
+        facts.put("format", Integer.toString(where.servers() != null || where.isElsewhere()
+                ? format.active()
+                : DataDirectory.formatOf(where.dataDirectory())));
+        if (format.isPending()) {
+            facts.put("upgrade", "pending; nokv upgrade activates format " + format.newest()
+                    + ", which earlier releases cannot open");
         }
     }
 

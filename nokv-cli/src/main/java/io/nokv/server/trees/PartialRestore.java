@@ -82,7 +82,7 @@ public record PartialRestore(BackupMount source, RestoreTarget target, String in
         } catch (NamespaceException e) {
             return switch (e.reason()) {
                 case ALREADY_EXISTS -> false;
-                case MOUNT_NOT_FOUND, UNSUPPORTED -> true;
+                case MOUNT_NOT_FOUND -> true;
                 default -> throw e;
             };
         }
@@ -147,7 +147,6 @@ public record PartialRestore(BackupMount source, RestoreTarget target, String in
                     : "mount " + target.mount + " has issued numbers before, and only a new mount keeps them");
         } catch (NamespaceException e) {
             return new Begun(false, switch (e.reason()) {
-                case UNSUPPORTED -> "keeping them requires release 0.6.0 on every server";
                 case NOT_PERMITTED -> "keeping them requires a superuser";
                 default -> throw e;
             });

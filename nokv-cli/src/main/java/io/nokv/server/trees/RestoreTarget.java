@@ -2,8 +2,6 @@ package io.nokv.server.trees;
 
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
-import io.nokv.fsmeta.api.Capability;
-import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountRestore;
@@ -78,14 +76,13 @@ public final class RestoreTarget {
         return target;
     }
 
-    /** Returns whether the caller is a superuser, who alone may run the steps of a restore. An earlier server has no creators. */
+    /** Returns whether the caller is a superuser, who alone may run the steps of a restore. */
     boolean mayChooseCreators() {
         try {
             namespace.restoreMount(mount, new MountRestore.Describe(""));
             return true;
         } catch (NamespaceException e) {
-            if (e.reason() != Reason.NOT_PERMITTED && e.reason() != Reason.UNSUPPORTED
-                    && !EarlierReleases.lacks(namespace, Capability.RESTORE_DESCRIPTIONS, e)) {
+            if (e.reason() != Reason.NOT_PERMITTED) {
                 throw e;
             }
             return false;

@@ -1,8 +1,6 @@
 package io.nokv.server.trees;
 
 import io.nokv.base.format.FormatFeature;
-import io.nokv.fsmeta.api.Capability;
-import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -56,8 +54,7 @@ final class RestoredDefinitions {
             return OptionalLong.of(target.send(new MountRestore.Describe("")));
         } catch (NamespaceException e) {
             // A user who is no superuser restores only files.
-            if (!Set.of(Reason.UNSUPPORTED, Reason.NOT_PERMITTED, Reason.MOUNT_NOT_FOUND).contains(e.reason())
-                    && !EarlierReleases.lacks(target.namespace, Capability.RESTORE_DESCRIPTIONS, e)) {
+            if (!Set.of(Reason.NOT_PERMITTED, Reason.MOUNT_NOT_FOUND).contains(e.reason())) {
                 throw e;
             }
             return OptionalLong.empty();

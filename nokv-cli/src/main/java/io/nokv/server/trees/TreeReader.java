@@ -9,10 +9,8 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Quota;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.tree.FileContents;
@@ -94,15 +92,7 @@ public final class TreeReader {
                         || view.batchGetAttr(mount, List.of(Namespace.TRASH_INODE)).getFirst() != null;
             }
         }
-        try {
-            return namespace.contents().readAll(mount, List.of(), version).isEmpty();
-        } catch (NamespaceException e) {
-            // A server of an earlier release has no contents.
-            if (e.reason() != Reason.UNSUPPORTED) {
-                throw e;
-            }
-            return false;
-        }
+        return true;
     }
 
     private static boolean hasXattrs(LocalNamespace local, String mount, long version) {

@@ -2,7 +2,6 @@ package io.nokv.server.versioning;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.FileType;
@@ -155,11 +154,6 @@ final class AttributeMerge {
     /** Returns whether the result takes no attribute from their version, apart from the modes and owners of new entries. */
     boolean isEmpty() {
         return !takesAttributes;
-    }
-
-    void warnOfLoss() {
-        transfers.listener.warn(WarningCode.ALTERED_ATTRIBUTES, "the merged version may lack attributes of their side,"
-                + " because merging those needs a database of format 9; see nokv upgrade");
     }
 
     /** Returns the edits that give the entries their merged attributes after the other edits of a plan. */

@@ -282,16 +282,9 @@ public record Dataset(MountContents contents, EntryPath path, EntryPath top) {
         return directory == 0 ? PatchBatch.NONE : namespace().drafts().readPatch(mount(), directory, id, batch);
     }
 
-    /** Returns whether the database has a mark. A server of an earlier release cannot open a database with marks. */
+    /** Returns whether the database has a mark. */
     boolean hasHistory(HistoryMark mark) {
-        try {
-            return namespace().drafts().hasHistory(mount(), mark);
-        } catch (NamespaceException e) {
-            if (e.reason() != Reason.UNSUPPORTED) {
-                throw e;
-            }
-            return false;
-        }
+        return namespace().drafts().hasHistory(mount(), mark);
     }
 
     /** Returns a text that identifies the dataset, whichever address its server has. */

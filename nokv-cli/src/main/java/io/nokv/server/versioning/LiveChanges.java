@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The search for the changes of a dataset's live directory that no label holds, and that a new version would discard. The
- * server repeats it in the commit. This one lets a push fail before it uploads, and serves dry runs and earlier servers.
+ * server repeats it in the commit. This one lets a push fail before it uploads, and serves dry runs.
  */
 record LiveChanges(Dataset dataset, StoredTree live, ComposedTree tree, List<StoredTree> parents, FolderRecord record,
         Transfers transfers) {
@@ -79,8 +79,8 @@ record LiveChanges(Dataset dataset, StoredTree live, ComposedTree tree, List<Sto
                         .forEach(directory -> attached.add(removed.get(directory)));
             }
         } catch (NamespaceException e) {
-            // An earlier server cannot report attachments, and a dry run needs no right to write.
-            if (e.reason() != Reason.UNSUPPORTED && !(e.reason() == Reason.NOT_PERMITTED && isDryRun)) {
+            // A dry run needs no right to write.
+            if (e.reason() != Reason.NOT_PERMITTED || !isDryRun) {
                 throw e;
             }
         }

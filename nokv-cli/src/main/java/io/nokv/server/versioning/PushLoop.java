@@ -88,10 +88,6 @@ abstract class PushLoop {
             try {
                 return attempt();
             } catch (NamespaceException e) {
-                if (e.reason() == Reason.UNSUPPORTED) {
-                    throw new NamespaceException(e.reason(), e.getMessage()
-                            + "; until all servers run release 0.7.0, push with the command of their release", e);
-                }
                 resumes &= e.reason() != Reason.BLOB_NOT_FOUND;
                 if (!needsNewAttempt(e) || attempt == MAX_ATTEMPTS) {
                     throw e;

@@ -1,9 +1,6 @@
 package io.nokv.server.versioning;
 
-import io.nokv.base.error.WarningCode;
-import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.Content;
-import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.Lineage;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Patch;
@@ -23,8 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The publication of a tree as the child of labelled versions. Its patch has the differences from the first parent, and
- * the server restores that parent in the live directory. A server before release 0.9.0 cannot, and so gets the
- * differences from the live directory, whose entries then keep their attributes. Used once.
+ * the server restores that parent in the live directory. Used once.
  */
 final class VersionPush extends PushLoop {
     /** A step before the first upload. */
@@ -50,7 +46,6 @@ final class VersionPush extends PushLoop {
     private final SortedMap<String, Report.Kind> differences;
     private Preparation preparation = _ -> {};
     private @Nullable AttributeMerge attributes;
-    private boolean serverHasParents;
     private boolean isCommitting;
 
     /**
@@ -82,18 +77,13 @@ final class VersionPush extends PushLoop {
 
     /** Publishes the tree. The conflicts of the report are the changes of the live directory that no label holds. */
     Report run() throws IOException {
-        serverHasParents = dataset.namespace().capabilities().contains(Capability.CHILD_VERSIONS);
         return runAttempts();
     }
 
     @Override
     boolean needsNewAttempt(NamespaceException e) {
-        if (serverHasParents && EarlierReleases.lacks(dataset.namespace(), Capability.CHILD_VERSIONS, e)) {
-            serverHasParents = false;
-            return true;
-        }
         // The server repeats its own attempts, so a failed condition of its commit is final.
-        return super.needsNewAttempt(e) && !(serverHasParents && isCommitting && e.reason() == Reason.CONDITION_FAILED);
+        return super.needsNewAttempt(e) && !(isCommitting && e.reason() == Reason.CONDITION_FAILED);
     }
 
     @Override
@@ -105,10 +95,6 @@ final class VersionPush extends PushLoop {
     Comparison compare(long directory, long version, Map<Digest, Content> staged) throws IOException {
         isCommitting = false;
         transfers.listener.phase("listing " + dataset.path(), 0);
-        return serverHasParents ? compareWithParent(directory, version, staged) : compareWithLive(staged);
-    }
-
-    private Comparison compareWithParent(long directory, long version, Map<Digest, Content> staged) throws IOException {
         StoredTree base = parents.isEmpty() ? dataset.listOrEmpty(null, record) : parents.getFirst();
         Publication.keepSkipped(tree, base, dataset);
         SnapshotInfo newest = dataset.whole().versions(directory).stream().findFirst().orElse(null);
@@ -116,7 +102,7 @@ final class VersionPush extends PushLoop {
         if (!dataset.isPart()
                 && (options.dryRun() || parents.isEmpty() || mayHaveChanged(directory, version, newest))) {
             StoredTree live = listLive(directory, version);
-            SortedSet<String> lost = findLost(live, options.dryRun());
+            SortedSet<String> lost = findLost(live);
             if (!lost.isEmpty()) {
                 return new Done(new Report(0, differences, lost, 0, 0, 0));
             }
@@ -147,30 +133,6 @@ final class VersionPush extends PushLoop {
         }
     }
 
-    private Comparison compareWithLive(Map<Digest, Content> staged) throws IOException {
-        if (dataset.isPart()) {
-            throw new IOException(
-                    Capability.CHILD_VERSIONS.requirement() + ", if a folder tracks only a part of " + dataset.top());
-        } else if (attributes != null && !attributes.isEmpty()) {
-            attributes.warnOfLoss();
-        }
-        if (!options.dryRun() && !parents.isEmpty()) {
-            archive(parentVersions());
-        }
-        // The archive is a change of the directory, so the base must be a later version.
-        long version = dataset.namespace().readVersion();
-        StoredTree live = listLive(dataset.find(version), version);
-        Publication.keepSkipped(tree, live, dataset);
-        SortedSet<String> lost = findLost(live, true);
-        if (!lost.isEmpty()) {
-            return new Done(new Report(0, differences, lost, 0, 0, 0));
-        }
-        List<StoredTree> sources = sources();
-        PushPlan plan = plan(live, sources, staged);
-        return new Planned(plan, new KnownContents(plan, staged, options.verify() ? List.of() : sources), differences,
-                Lineage.withParents(label(), parentVersions()), null, true);
-    }
-
     private List<Long> parentVersions() {
         return labels.stream().map(parent -> parent.label.readVersion()).toList();
     }
@@ -187,10 +149,10 @@ final class VersionPush extends PushLoop {
         return live;
     }
 
-    private SortedSet<String> findLost(StoredTree live, boolean checksAttachments) throws IOException {
+    private SortedSet<String> findLost(StoredTree live) throws IOException {
         LiveChanges changes = new LiveChanges(dataset, live, tree, parents, record, transfers);
         SortedSet<String> lost = options.force() ? new TreeSet<>() : changes.lost();
-        if (lost.isEmpty() && checksAttachments && !options.force()) {
+        if (lost.isEmpty() && options.dryRun() && !options.force()) {
             changes.requireNoAttachments(options.dryRun());
         }
         return lost;
@@ -236,20 +198,6 @@ final class VersionPush extends PushLoop {
                         Item item = tree.item(path);
                         tree.items.put(path, item.withAttributes(item.mode() & (earlier | 0700), item.mtimeNs()));
                     });
-        }
-    }
-
-    private void archive(List<Long> versions) {
-        try {
-            dataset.history().archive(versions).forEach(mutation -> dataset.namespace().apply(mutation, null));
-        } catch (NamespaceException e) {
-            if (e.reason() != Reason.PERMISSION_DENIED && e.reason() != Reason.XATTR_NOT_FOUND) {
-                throw e;
-            }
-            // A user may have the permission to write only a subdirectory.
-            transfers.listener.warn(WarningCode.UNKEPT_VERSION,
-                    "until the next push of another user, the history of " + dataset.path()
-                            + " depends on its labels: " + e.getMessage());
         }
     }
 }

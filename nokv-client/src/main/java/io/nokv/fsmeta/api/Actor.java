@@ -1,7 +1,5 @@
 package io.nokv.fsmeta.api;
 
-import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The authenticated user for whom a change is made. Access control puts it into the {@link CallContext}. Thread-safe. */
@@ -18,27 +16,11 @@ public interface Actor {
     @Nullable
     StepGuard newGuard();
 
-    /**
-     * Checks {@code steps} on this node and then runs {@code forward}, which sends them to a leader of an earlier release. Such a leader
-     * ignores the actor. NoKV no longer calls this method. It remains because it is part of the API of release 0.3.0.
-     */
-    List<MutationResult> checkAndForward(List<? extends Operation> steps, Supplier<List<MutationResult>> forward);
-
     /** An actor as it arrives from another node. It permits nothing until access control has replaced it. */
     record Unresolved(String principal) implements Actor {
         @Override
         public StepGuard newGuard() {
-            throw unknown();
-        }
-
-        @Override
-        public List<MutationResult> checkAndForward(List<? extends Operation> steps,
-                Supplier<List<MutationResult>> forward) {
-            throw unknown();
-        }
-
-        private NamespaceException unknown() {
-            return new NamespaceException(Reason.NOT_AUTHENTICATED,
+            throw new NamespaceException(Reason.NOT_AUTHENTICATED,
                     "cannot run a change that another server forwarded for user " + Principals.name(principal)
                             + ": this server cannot check the privileges of users");
         }

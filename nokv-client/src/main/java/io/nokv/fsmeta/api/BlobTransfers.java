@@ -36,9 +36,7 @@ public interface BlobTransfers {
         /** The server can access the store, which is a bucket or a directory that the client does not see. */
         ONLY_SERVER,
         /** None of the client's servers can access the store. */
-        NOT_AT_SERVER,
-        /** The server is of a release before 0.8.0. */
-        UNKNOWN
+        NOT_AT_SERVER
     }
 
     /**

@@ -69,77 +69,50 @@ public interface Contents {
      * is in use, and extends a finished one so that it lasts for at least {@code ttlMillis} from now.
      * Only for administrators, like all calls on holds.
      */
-    default BackupHold beginHold(String id, String destination, long ttlMillis) {
-        throw NamespaceException.notImplemented(this, "beginHold");
-    }
+    BackupHold beginHold(String id, String destination, long ttlMillis);
 
     /**
      * Records the name of a hold's backup, and ends its range at the backup's version.
      *
      * @throws NamespaceException NOT_FOUND if the hold has expired or was dropped
      */
-    default BackupHold finishHold(String id, String backup, long version) {
-        throw NamespaceException.notImplemented(this, "finishHold");
-    }
+    BackupHold finishHold(String id, String backup, long version);
 
     /** Returns the holds that have not expired, the oldest first. */
-    default List<BackupHold> holds() {
-        throw NamespaceException.notImplemented(this, "holds");
-    }
+    List<BackupHold> holds();
 
     /** Deletes a hold, if it exists. */
-    default void dropHold(String id) {
-        throw NamespaceException.notImplemented(this, "dropHold");
-    }
+    void dropHold(String id);
 
     /** Removes blobs from the release queue, after their bytes have been deleted. Ignores blobs that are not in it. */
     void acknowledge(String mount, List<BlobId> blobs);
 
     /** Returns the latest state of each of at most {@link Namespace#MAX_PAGE} blobs. */
-    default List<BlobState> blobStates(String mount, List<BlobId> blobs) {
-        throw NamespaceException.notImplemented(this, "blobStates");
-    }
+    List<BlobState> blobStates(String mount, List<BlobId> blobs);
 
     /** Measures the bytes that wait for their release. Causes that keep nothing are omitted. */
-    default List<RetainedBytes> measureRetained(String mount) {
-        throw NamespaceException.notImplemented(this, "measureRetained");
-    }
+    List<RetainedBytes> measureRetained(String mount);
 
     /** Replaces the blob store and the location prefixes of a mount, which may be retired. It moves no bytes. Only for administrators. */
-    default Mount setStorage(String mount, MountStorage storage) {
-        throw NamespaceException.notImplemented(this, "setStorage");
-    }
+    Mount setStorage(String mount, MountStorage storage);
 
     /** Turns an option of a mount on or off. The mount may be retired. Only for administrators. */
-    default Mount setOption(String mount, MountOption option, boolean enabled) {
-        throw NamespaceException.notImplemented(this, "setOption");
-    }
+    Mount setOption(String mount, MountOption option, boolean enabled);
 
     /** Returns the owner of the mount's blobs, and whether the mount may release them. */
-    default BlobOwnership ownership(String mount) {
-        throw new NamespaceException(Reason.UNSUPPORTED,
-                "this implementation of Contents does not support blob ownership");
-    }
+    BlobOwnership ownership(String mount);
 
     /** Confirms that no other database uses the blobs of a restored mount, which opens its release queue. Only for administrators. */
-    default BlobOwnership confirmOwnership(String mount) {
-        throw new NamespaceException(Reason.UNSUPPORTED,
-                "this implementation of Contents does not support blob ownership");
-    }
+    BlobOwnership confirmOwnership(String mount);
 
     /**
      * Lets a mount that has had no upload share the blobs of {@code owner}, so that it can {@linkplain #adoptBlobs adopt} them while other mounts use
      * them. The ownership is unconfirmed unless this database already has that owner. Only for administrators.
      */
-    default BlobOwnership shareBlobs(String mount, String owner) {
-        throw new NamespaceException(Reason.UNSUPPORTED,
-                "this implementation of Contents does not support blob ownership");
-    }
+    BlobOwnership shareBlobs(String mount, String owner);
 
     /** Returns a page of the mount's blobs at the latest version. The first token is empty. Only for administrators. */
-    default BlobPage listBlobs(String mount, String token) {
-        throw NamespaceException.notImplemented(this, "listBlobs");
-    }
+    BlobPage listBlobs(String mount, String token);
 
     /**
      * Records a phase of a move for the mount and for those that share its store. The caller copies the bytes. Only for administrators.
@@ -148,7 +121,5 @@ public interface Contents {
      * @param sequence that of the state which the caller has read
      * @throws NamespaceException INVALID_ARGUMENT if the state has changed since, or the phase cannot follow it
      */
-    default BlobMove moveBlobs(String mount, BlobMove.Phase phase, long sequence, BlobMove.Store target) {
-        throw NamespaceException.notImplemented(this, "moveBlobs");
-    }
+    BlobMove moveBlobs(String mount, BlobMove.Phase phase, long sequence, BlobMove.Store target);
 }

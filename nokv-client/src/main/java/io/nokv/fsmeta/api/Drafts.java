@@ -24,10 +24,8 @@ public interface Drafts {
      * @throws NamespaceException as {@link #create}; CONDITION_FAILED if the origin has changed since {@code version}; TOO_LARGE above
      *         {@link #MAX_SELECTED_BYTES}; UNSUPPORTED before format 6
      */
-    default DraftInfo createPartial(String mount, long origin, long version, long toParent, FileName toName,
-            List<byte[]> paths, LongConsumer progress) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this namespace cannot create partial drafts");
-    }
+    DraftInfo createPartial(String mount, long origin, long version, long toParent, FileName toName,
+            List<byte[]> paths, LongConsumer progress);
 
     /**
      * Makes an existing directory a draft whose base is the origin's current tree. Its next merge makes the origin equal to it. The directory itself gets
@@ -35,9 +33,7 @@ public interface Drafts {
      *
      * @throws NamespaceException NOT_FOUND; NOT_A_DIRECTORY; INVALID_ARGUMENT if one directory contains the other; UNSUPPORTED before format 6
      */
-    default DraftInfo attach(String mount, long origin, long draft) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this namespace cannot attach drafts");
-    }
+    DraftInfo attach(String mount, long origin, long draft);
 
     /** Returns the drafts of a mount by inode, including those in the trash. */
     List<DraftInfo> list(String mount);
@@ -74,14 +70,10 @@ public interface Drafts {
      * @throws NamespaceException NOT_FOUND if the earlier batches are gone; ALREADY_EXISTS for a used label; BLOB_NOT_FOUND; TOO_LARGE; QUOTA_EXCEEDED
      *         if the staged entries alone exceed a quota
      */
-    default void stagePatch(String mount, Patch patch, int batch, List<PatchEdit> edits) {
-        throw NamespaceException.notImplemented(this, "stagePatch");
-    }
+    void stagePatch(String mount, Patch patch, int batch, List<PatchEdit> edits);
 
     /** Returns the state and one batch of the caller's patch. */
-    default PatchBatch readPatch(String mount, long directory, long id, int batch) {
-        throw NamespaceException.notImplemented(this, "readPatch");
-    }
+    PatchBatch readPatch(String mount, long directory, long id, int batch);
 
     /**
      * Applies a patch and creates its label in one transaction, and returns the version of the commit. Repeating the call returns the same version.
@@ -90,17 +82,11 @@ public interface Drafts {
      * @throws NamespaceException CONDITION_FAILED if the directory has changed since the base version, or if a patch with a {@link Lineage} would
      *         discard what no label holds; SNAPSHOT_NOT_FOUND for a missing parent; NOT_FOUND if the patch is gone; or the error of an edit
      */
-    default long publishPatch(String mount, Patch patch, LongConsumer progress) {
-        throw NamespaceException.notImplemented(this, "publishPatch");
-    }
+    long publishPatch(String mount, Patch patch, LongConsumer progress);
 
     /** Stores a mark after all commits so far. It needs only read access. */
-    default HistoryMark markHistory(String mount) {
-        throw NamespaceException.notImplemented(this, "markHistory");
-    }
+    HistoryMark markHistory(String mount);
 
     /** Returns whether this database has the commits before a mark. */
-    default boolean hasHistory(String mount, HistoryMark mark) {
-        throw NamespaceException.notImplemented(this, "hasHistory");
-    }
+    boolean hasHistory(String mount, HistoryMark mark);
 }

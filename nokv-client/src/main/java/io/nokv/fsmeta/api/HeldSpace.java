@@ -25,7 +25,7 @@ public final class HeldSpace {
         return new HeldSpace(() -> namespace.retention().measureBlobs(mount));
     }
 
-    /** Returns null if the snapshot has been retired, the user may not see its space, or a server runs an earlier release. */
+    /** Returns null if the snapshot has been retired, or the user may not see its space. */
     public @Nullable Long of(SnapshotInfo snapshot) {
         return of(snapshot.rootInode(), snapshot.readVersion());
     }
@@ -49,7 +49,7 @@ public final class HeldSpace {
         try {
             source.get().forEach(space -> found.put(List.of(space.rootInode(), space.readVersion()), space.bytes()));
         } catch (NamespaceException e) {
-            if (e.reason() != Reason.NOT_PERMITTED && e.reason() != Reason.UNSUPPORTED) {
+            if (e.reason() != Reason.NOT_PERMITTED) {
                 throw e;
             }
         }

@@ -29,9 +29,7 @@ public interface JournalView {
     JournalConsumer definition(String mount, String consumer);
 
     /** Returns the set-aside changes of a consumer in the order of their ids; none if it does not exist. */
-    default Rows<SetAsideChange> setAside(String mount, String consumer) {
-        throw NamespaceException.notImplemented(this, "setAside");
-    }
+    Rows<SetAsideChange> setAside(String mount, String consumer);
 
     /** Implements {@link Journals#read}. */
     default List<JournalEntry> page(String mount, JournalQuery query, int limit) {

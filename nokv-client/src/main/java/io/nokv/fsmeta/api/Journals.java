@@ -15,9 +15,7 @@ public interface Journals {
      * Sets limits as {@link #set} does, and whether the journal omits the updates that change only the link count and the ctime of a hard-linked
      * file. A remote client uses SQL instead.
      */
-    default JournalInfo setOmitsLinkChanges(String mount, long retentionMillis, long maxBytes, boolean omits) {
-        throw NamespaceException.notImplemented(this, "setOmitsLinkChanges");
-    }
+    JournalInfo setOmitsLinkChanges(String mount, long retentionMillis, long maxBytes, boolean omits);
 
     /** Deletes the journal of a mount with its consumers. Only for administrators. */
     void drop(String mount);
@@ -46,18 +44,11 @@ public interface Journals {
      *
      * @param followPath see {@link JournalConsumer#followPath}; it can start with a slash if {@code directory} is the root
      */
-    default JournalConsumer createConsumer(String mount, String name, long directory, long afterVersion, boolean audit,
-            String followPath, ConsumerOptions options) {
-        if (followPath.isEmpty() && options.equals(ConsumerOptions.NONE)) {
-            return createConsumer(mount, name, directory, afterVersion, audit);
-        }
-        throw NamespaceException.notImplemented(this, "createConsumer with options");
-    }
+    JournalConsumer createConsumer(String mount, String name, long directory, long afterVersion, boolean audit,
+            String followPath, ConsumerOptions options);
 
     /** Replaces the options of a consumer. A remote client uses SQL instead. */
-    default void alterConsumer(String mount, String name, ConsumerOptions options) {
-        throw NamespaceException.notImplemented(this, "alterConsumer");
-    }
+    void alterConsumer(String mount, String name, ConsumerOptions options);
 
     void dropConsumer(String mount, String name);
 
@@ -75,17 +66,11 @@ public interface Journals {
     void release(String mount, String consumer, List<Long> ids, String reader);
 
     /** Records a failure. It has no effect on a change that is finished, or that the caller no longer has a lease for. */
-    default void fail(String mount, String consumer, ChangeFailure failure) {
-        throw NamespaceException.notImplemented(this, "fail");
-    }
+    void fail(String mount, String consumer, ChangeFailure failure);
 
     /** Lets workers claim a set-aside change again, with no failed attempts. A remote client uses SQL instead. */
-    default void requeue(String mount, String consumer, long id) {
-        throw NamespaceException.notImplemented(this, "requeue");
-    }
+    void requeue(String mount, String consumer, long id);
 
     /** Deletes a set-aside change. A remote client uses SQL instead. */
-    default void discard(String mount, String consumer, long id) {
-        throw NamespaceException.notImplemented(this, "discard");
-    }
+    void discard(String mount, String consumer, long id);
 }

@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rule by which a snapshot label or a version number and a path select a version. The server applies it for all clients; the Java client applies it
- * itself only if the server is of release 0.4.0 or earlier. Thread-safe.
+ * The rule by which a snapshot label or a version number and a path select a version. The server applies it for all clients.
+ * Thread-safe.
  *
  * <p>A snapshot <i>covers</i> a path if the path leads to the snapshot's directory or below it. A label means the fixed snapshot that covers the path,
  * or else the newest snapshot of the nearest directory.
@@ -296,7 +296,6 @@ public final class LabelResolver {
         int remaining = 0;
         for (EntryPath at = path;; at = at.parent(), remaining++) {
             EntryPath prefix = at;
-            // Servers before release 0.3.0 have no Stat.
             Entry entry = orNull(() -> prefix.start() == 0
                     ? visible.lookupPath(mount, prefix.bytes(), true, version)
                     : prefix.name() == null

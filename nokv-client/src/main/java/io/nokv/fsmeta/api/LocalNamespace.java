@@ -10,48 +10,34 @@ public interface LocalNamespace extends Namespace {
     }
 
     /** A transaction that reads at {@code version} (0: as {@link #begin()}); fails as {@link #view}. Close it. */
-    default NamespaceTxn begin(long version) {
-        throw NamespaceException.notImplemented(this, "begin");
-    }
+    NamespaceTxn begin(long version);
 
     /** Scans at {@code version} (0: latest, fixed once here). VERSION_TOO_OLD, VERSION_IN_FUTURE. Close it. */
     NamespaceView view(long version);
 
     /** Who may use the database. */
-    default Users users() {
-        throw NamespaceException.notImplemented(this, "users");
-    }
+    Users users();
 
-    default StoredViews storedViews() {
-        throw NamespaceException.notImplemented(this, "storedViews");
-    }
+    StoredViews storedViews();
 
-    default ColumnIndexes columnIndexes() {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this type of namespace does not support indexes on columns");
-    }
+    ColumnIndexes columnIndexes();
 
     /**
      * As {@link #setQuota}, but only if the quota still has the limits of {@code expected}. Two limits of 0 mean that there is no quota.
      *
      * @return false if the limits differ; nothing has changed then
      */
-    default boolean compareAndSetQuota(Quota expected, long limitBytes, long limitInodes) {
-        throw NamespaceException.notImplemented(this, "compareAndSetQuota");
-    }
+    boolean compareAndSetQuota(Quota expected, long limitBytes, long limitInodes);
 
     /** Returns the objects of a mount whose directories were removed, by kind and directory. It needs a superuser. */
-    default List<DetachedObject> detachedObjects(String mount) {
-        throw NamespaceException.notImplemented(this, "detachedObjects");
-    }
+    List<DetachedObject> detachedObjects(String mount);
 
     /**
      * Drops the detached quota, schedule and source of a directory, and returns them. It needs a superuser.
      *
      * @throws NamespaceException NOT_FOUND if the directory has none
      */
-    default List<DetachedObject> dropDetached(String mount, long directory) {
-        throw NamespaceException.notImplemented(this, "dropDetached");
-    }
+    List<DetachedObject> dropDetached(String mount, long directory);
 
     /** Returns whether the database has the marker of PostgreSQL mode, which its creation or migration writes. */
     default boolean isPostgresMode() {
@@ -66,9 +52,7 @@ public interface LocalNamespace extends Namespace {
      *
      * @throws NamespaceException UNSUPPORTED until all nodes of a cluster run release 0.6.0 or later
      */
-    default void enablePostgresMode() {
-        throw NamespaceException.notImplemented(this, "enablePostgresMode");
-    }
+    void enablePostgresMode();
 
     /** Returns whether the stored definitions that name no rules for regular expressions have those of release 0.6.0. */
     default boolean usesRe2() {
@@ -76,17 +60,11 @@ public interface LocalNamespace extends Namespace {
     }
 
     /** Stores the value of {@link #usesRe2}. It needs a superuser. */
-    default void setUsesRe2(boolean usesRe2) {
-        throw NamespaceException.notImplemented(this, "setUsesRe2");
-    }
+    void setUsesRe2(boolean usesRe2);
 
-    default VersionLeases versionLeases() {
-        throw NamespaceException.notImplemented(this, "versionLeases");
-    }
+    VersionLeases versionLeases();
 
-    default AdvisoryLockSource rowLocks() {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this type of namespace does not support advisory locks");
-    }
+    AdvisoryLockSource rowLocks();
 
     /** Versions below this are refused. */
     long safePoint();
@@ -100,16 +78,6 @@ public interface LocalNamespace extends Namespace {
     @Override
     default SnapshotInfo snapshotSubtree(String mount, long rootInode, String label) {
         return snapshotSubtree(mount, rootInode, label, 0);
-    }
-
-    /**
-     * Returns null, which tells the caller to use {@link #view}.
-     *
-     * @deprecated {@link #view} is now equally cheap
-     */
-    @Deprecated
-    default NamespaceView viewOfOneRegion() {
-        return null;
     }
 
     /** Returns the kinds of private entries that a mount may have at any version that this server has read. It rarely reads a row. */

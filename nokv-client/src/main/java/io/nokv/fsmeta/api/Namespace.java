@@ -45,10 +45,8 @@ public interface Namespace extends AutoCloseable {
         return EnumSet.allOf(Capability.class);
     }
 
-    /** Returns the storage format of the database. Needs {@link Capability#FINALIZED_UPGRADES}. */
-    default FormatStatus storageFormat() {
-        throw NamespaceException.notImplemented(this, "storageFormat");
-    }
+    /** Returns the storage format of the database. */
+    FormatStatus storageFormat();
 
     /**
      * Activates the newest storage format, so that earlier releases can no longer open the database. The mounts of earlier
@@ -80,9 +78,7 @@ public interface Namespace extends AutoCloseable {
     Mount retireMount(String name);
 
     /** Has all entries of a retired mount removed in the background; idempotent. INVALID_ARGUMENT for a mount that is not retired. */
-    default Mount purgeMount(String name) {
-        throw NamespaceException.notImplemented(this, "purgeMount");
-    }
+    Mount purgeMount(String name);
 
     /** MOUNT_NOT_FOUND. */
     Mount mount(String name);
@@ -105,10 +101,7 @@ public interface Namespace extends AutoCloseable {
     Entry lookupPath(String mount, byte[] path, boolean followLast, long version);
 
     /** Resolves a path, and returns its entry with the read version. NOT_FOUND, NOT_A_DIRECTORY, TOO_MANY_SYMLINKS, PATH_TOO_LONG. */
-    default Stat stat(String mount, EntryPath path, long version) {
-        throw new NamespaceException(Reason.UNSUPPORTED,
-                "this implementation of Namespace does not support reads by path");
-    }
+    Stat stat(String mount, EntryPath path, long version);
 
     /**
      * Resolves a path and passes the result to {@code read}, which reads the entry by its inode at that version. A user with a uid then sees the
@@ -137,9 +130,7 @@ public interface Namespace extends AutoCloseable {
      * One name of an inode, with attributes: of a directory the only one, so this tells its parent. The root is in itself without a name; a
      * file that lost its last name while it was open is in 0. NOT_FOUND.
      */
-    default Entry lookupInode(String mount, long inode, long version) {
-        throw NamespaceException.notImplemented(this, "lookupInode");
-    }
+    Entry lookupInode(String mount, long inode, long version);
 
     /** The i-th answer belongs to the i-th name; null when it does not exist. At most {@link #MAX_PAGE}. */
     List<Entry> batchLookup(String mount, long parent, List<FileName> names, long version);
@@ -148,14 +139,10 @@ public interface Namespace extends AutoCloseable {
     List<Attributes> batchGetAttr(String mount, List<Long> inodes, long version);
 
     /** The value of an extended attribute. NOT_FOUND, XATTR_NOT_FOUND. */
-    default byte[] getXattr(String mount, long inode, XattrName name, long version) {
-        throw NamespaceException.notImplemented(this, "getXattr");
-    }
+    byte[] getXattr(String mount, long inode, XattrName name, long version);
 
     /** All extended attributes of an inode, by name. NOT_FOUND. */
-    default List<Xattr> listXattrs(String mount, long inode, long version) {
-        throw NamespaceException.notImplemented(this, "listXattrs");
-    }
+    List<Xattr> listXattrs(String mount, long inode, long version);
 
     /**
      * Returns the result of {@link #listXattrs} for the first of 1 to {@link #MAX_PAGE} inodes, and for as many of the following ones as fit into about
@@ -176,9 +163,7 @@ public interface Namespace extends AutoCloseable {
      * pages together have {@code limit} entries at most (1 to {@link #MAX_PAGE}), so there may be fewer pages than directories, and the last
      * one may have a {@code next}. At most {@link #MAX_PAGE} directories.
      */
-    default List<DirPage> batchReadDir(String mount, List<Long> directories, int limit, long version) {
-        throw NamespaceException.notImplemented(this, "batchReadDir");
-    }
+    List<DirPage> batchReadDir(String mount, List<Long> directories, int limit, long version);
 
     /**
      * What is below a directory, files and empty directories, in the order of their keys across all directories, as S3 lists objects: one call
@@ -186,22 +171,18 @@ public interface Namespace extends AutoCloseable {
      *
      * @param xattrs extended attributes that are wanted with each, at most {@link TreePage#MAX_XATTRS}
      */
-    default TreePage listSubtree(String mount, long directory, TreeRange range, List<XattrName> xattrs, int limit,
-            long version) {
-        throw NamespaceException.notImplemented(this, "listSubtree");
-    }
+    TreePage listSubtree(String mount, long directory, TreeRange range, List<XattrName> xattrs, int limit,
+            long version);
 
     /**
      * What a directory uses with everything below, from what its directories count: no file is read, so a tree costs what its directories
      * are. NOT_FOUND, NOT_A_DIRECTORY.
      */
-    default DiskUsage du(String mount, long directory, long version) {
-        throw NamespaceException.notImplemented(this, "du");
-    }
+    DiskUsage du(String mount, long directory, long version);
 
     /**
      * Works like {@link #du}, but counts a hard-linked inode only in its accounting directory, which may be outside the tree. Hard links therefore do not
-     * add to the cost. A server before 0.9.0 returns the result of {@code du}.
+     * add to the cost.
      */
     default DiskUsage chargedUsage(String mount, long directory, long version) {
         return du(mount, directory, version);
@@ -239,9 +220,7 @@ public interface Namespace extends AutoCloseable {
      *
      * @param progress is told all along how many bytes more are held for the answer; what it throws ends the comparison
      */
-    default Rows<Difference> diff(String mount, long directory, long from, long to, LongConsumer progress) {
-        throw NamespaceException.notImplemented(this, "diff");
-    }
+    Rows<Difference> diff(String mount, long directory, long from, long to, LongConsumer progress);
 
     // ---- changes ----------------------------------------------------------------------------------------------
 
@@ -270,9 +249,7 @@ public interface Namespace extends AutoCloseable {
      * @param version the greatest one that a change was answered with under {@code leader}; 0 when there was none
      * @return for {@link CallContext#asyncLeader}
      */
-    default long sync(String mount, long leader, long version) {
-        throw NamespaceException.notImplemented(this, "sync");
-    }
+    long sync(String mount, long leader, long version);
 
     /** Waits until every change of a mount is durable that was answered before. */
     default void sync(String mount) {
@@ -280,15 +257,10 @@ public interface Namespace extends AutoCloseable {
     }
 
     /** Returns the calls for journals and their consumers. */
-    default Journals journals() {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this implementation of Namespace does not support journals");
-    }
+    Journals journals();
 
     /** Returns the calls for file contents, uploads and the release queue. */
-    default Contents contents() {
-        throw new NamespaceException(Reason.UNSUPPORTED,
-                "this implementation of Namespace does not support file contents");
-    }
+    Contents contents();
 
     // ---- quotas -----------------------------------------------------------------------------------------------
 
@@ -305,7 +277,7 @@ public interface Namespace extends AutoCloseable {
 
     /**
      * Returns the limits on bytes that a file at an absolute path would count towards. The caller must be allowed to create a file there, with its missing
-     * parents. Needs {@link Capability#WRITE_LIMITS}.
+     * parents.
      */
     default WriteLimits writeLimits(String mount, EntryPath path) {
         return WriteLimitSearch.find(this, this, mount, path);
@@ -318,9 +290,7 @@ public interface Namespace extends AutoCloseable {
      * @param repair whether what is kept is corrected
      * @param progress is told all along how many directories were counted; what it throws ends the check
      */
-    default UsageReport checkUsage(String mount, boolean repair, LongConsumer progress) {
-        throw NamespaceException.notImplemented(this, "checkUsage");
-    }
+    UsageReport checkUsage(String mount, boolean repair, LongConsumer progress);
 
     // ---- indexes ----------------------------------------------------------------------------------------------
 
@@ -328,19 +298,13 @@ public interface Namespace extends AutoCloseable {
      * Begins an index over the values of an extended attribute. It is built in the background while changes go on, also after a restart, and
      * found in {@link #indexes} as ready when it is complete. ALREADY_EXISTS, TOO_LARGE.
      */
-    default XattrIndex createIndex(String mount, String name, XattrName attribute) {
-        throw NamespaceException.notImplemented(this, "createIndex");
-    }
+    XattrIndex createIndex(String mount, String name, XattrName attribute);
 
     /** Answers what it was. INDEX_NOT_FOUND. */
-    default XattrIndex dropIndex(String mount, String name) {
-        throw NamespaceException.notImplemented(this, "dropIndex");
-    }
+    XattrIndex dropIndex(String mount, String name);
 
     /** In the order in which they were made. */
-    default List<XattrIndex> indexes(String mount) {
-        throw NamespaceException.notImplemented(this, "indexes");
-    }
+    List<XattrIndex> indexes(String mount);
 
     /**
      * The inodes that have an extended attribute with such a value, by an index, at most {@code limit} (1 to {@link #MAX_PAGE}) and about
@@ -348,10 +312,8 @@ public interface Namespace extends AutoCloseable {
      *
      * @param after {@link XattrPage#next} of the page before; null for the first
      */
-    default XattrPage findByXattr(String mount, XattrName attribute, XattrValues values, byte[] after, int limit,
-            long version) {
-        throw NamespaceException.notImplemented(this, "findByXattr");
-    }
+    XattrPage findByXattr(String mount, XattrName attribute, XattrValues values, byte[] after, int limit,
+            long version);
 
     // ---- subtree authorities ----------------------------------------------------------------------------------
 
@@ -362,20 +324,14 @@ public interface Namespace extends AutoCloseable {
      * @param owner as {@code action} says; else empty
      * @param era as {@code action} says; else 0
      */
-    default SubtreeAuthority changeAuthority(String mount, long directory, SubtreeAuthority.Action action, String owner,
-            long era) {
-        throw NamespaceException.notImplemented(this, "changeAuthority");
-    }
+    SubtreeAuthority changeAuthority(String mount, long directory, SubtreeAuthority.Action action, String owner,
+            long era);
 
     /** By directory. */
-    default List<SubtreeAuthority> authorities(String mount) {
-        throw NamespaceException.notImplemented(this, "authorities");
-    }
+    List<SubtreeAuthority> authorities(String mount);
 
     /** Returns the calls for directories that follow a bucket or a file tree. */
-    default Sources sources() {
-        throw NamespaceException.notImplemented(this, "sources");
-    }
+    Sources sources();
 
     // ---- snapshots --------------------------------------------------------------------------------------------
 
@@ -383,13 +339,7 @@ public interface Namespace extends AutoCloseable {
     SnapshotInfo snapshotSubtree(String mount, long rootInode, String label);
 
     /** Publishes a snapshot that is retired automatically after {@code ttlMillis}; 0 for never. */
-    default SnapshotInfo snapshotSubtree(String mount, long rootInode, String label, long ttlMillis) {
-        if (ttlMillis != 0) {
-            throw new NamespaceException(Reason.UNSUPPORTED,
-                    "this implementation of Namespace does not support snapshots with a TTL");
-        }
-        return snapshotSubtree(mount, rootInode, label);
-    }
+    SnapshotInfo snapshotSubtree(String mount, long rootInode, String label, long ttlMillis);
 
     /**
      * Creates a fixed snapshot. Until it is retired, no other snapshot of the directory, an ancestor or a descendant can take its label. It holds only
@@ -399,10 +349,8 @@ public interface Namespace extends AutoCloseable {
      * @param keepExisting whether to return the directory's fixed snapshot with this label, if there is one
      * @throws NamespaceException ALREADY_EXISTS if a snapshot of the directory, an ancestor or a descendant has the label
      */
-    default SnapshotInfo createFixedSnapshot(String mount, long rootInode, String label, String message, String author,
-            boolean keepExisting) {
-        throw NamespaceException.notImplemented(this, "createFixedSnapshot");
-    }
+    SnapshotInfo createFixedSnapshot(String mount, long rootInode, String label, String message, String author,
+            boolean keepExisting);
 
     /**
      * Returns the version that a snapshot label or a version number means for a path, by the rule of {@link LabelResolver}.
@@ -433,24 +381,16 @@ public interface Namespace extends AutoCloseable {
     List<SnapshotInfo> snapshots(String mount);
 
     /** Returns the calls that control how much history snapshots keep. */
-    default SnapshotRetention retention() {
-        throw NamespaceException.notImplemented(this, "retention");
-    }
+    SnapshotRetention retention();
 
     /** Returns the directory's newest snapshot with this label, or publishes one if there is none. The label must not be empty. */
-    default SnapshotInfo ensureSnapshot(String mount, long rootInode, String label, long ttlMillis) {
-        throw NamespaceException.notImplemented(this, "ensureSnapshot");
-    }
+    SnapshotInfo ensureSnapshot(String mount, long rootInode, String label, long ttlMillis);
 
     /** Sets how many hourly, daily and weekly snapshots of a directory the server keeps. Three zeros remove the schedule, but not its snapshots. */
-    default SnapshotSchedule scheduleSnapshots(String mount, long rootInode, int hourly, int daily, int weekly) {
-        throw NamespaceException.notImplemented(this, "scheduleSnapshots");
-    }
+    SnapshotSchedule scheduleSnapshots(String mount, long rootInode, int hourly, int daily, int weekly);
 
     /** Returns the schedules of a mount, by directory. */
-    default List<SnapshotSchedule> snapshotSchedules(String mount) {
-        throw NamespaceException.notImplemented(this, "snapshotSchedules");
-    }
+    List<SnapshotSchedule> snapshotSchedules(String mount);
 
     /**
      * Sets a directory with everything below back to what it was at {@code version}, as {@link #diff} compares them, and writes nothing else. What
@@ -461,10 +401,8 @@ public interface Namespace extends AutoCloseable {
      *            again that is elsewhere now: for those who may not change the rest of the mount
      * @param progress is told all along how many changes were made; an exception from it cancels the restore only before the first change
      */
-    default RestoreResult restoreSubtree(String mount, long directory, long version, RestoreResult.Missing missing,
-            boolean fromItself, LongConsumer progress) {
-        throw NamespaceException.notImplemented(this, "restoreSubtree");
-    }
+    RestoreResult restoreSubtree(String mount, long directory, long version, RestoreResult.Missing missing,
+            boolean fromItself, LongConsumer progress);
 
     /** As {@link #restoreSubtree(String, long, long, RestoreResult.Missing, boolean, LongConsumer)}, from the whole mount. */
     default RestoreResult restoreSubtree(String mount, long directory, long version, RestoreResult.Missing missing,
@@ -480,10 +418,8 @@ public interface Namespace extends AutoCloseable {
      * @param progress is told all along how many entries were copied; what it throws ends the work between two steps
      * @return the inode of the copy
      */
-    default long cloneSubtree(String mount, long directory, long version, long toParent, FileName toName,
-            LongConsumer progress) {
-        throw NamespaceException.notImplemented(this, "cloneSubtree");
-    }
+    long cloneSubtree(String mount, long directory, long version, long toParent, FileName toName,
+            LongConsumer progress);
 
     /**
      * Compares any two trees by path, parents first and in name order. A difference is CREATED, REMOVED or CHANGED, and a path whose type differs is
@@ -492,9 +428,7 @@ public interface Namespace extends AutoCloseable {
      * @param progress receives the further bytes that are held, often 0. An exception from it ends the comparison
      * @throws NamespaceException NOT_FOUND, NOT_A_DIRECTORY
      */
-    default Rows<Difference> diffTrees(TreeRef before, TreeRef after, LongConsumer progress) {
-        throw NamespaceException.notImplemented(this, "diffTrees");
-    }
+    Rows<Difference> diffTrees(TreeRef before, TreeRef after, LongConsumer progress);
 
     /**
      * Makes a path hold what it held at a version, in one transaction, whichever inode it has now. A directory at the path keeps its inode. Replaced
@@ -512,15 +446,11 @@ public interface Namespace extends AutoCloseable {
      *
      * @param name of the entry of {@code directory} to roll back, which need not exist; null for the directory itself
      */
-    default RollbackResult rollback(String mount, long inode, long version, long directory, FileName name,
-            LongConsumer progress) {
-        throw NamespaceException.notImplemented(this, "rollback");
-    }
+    RollbackResult rollback(String mount, long inode, long version, long directory, FileName name,
+            LongConsumer progress);
 
     /** Returns the calls for drafts. */
-    default Drafts drafts() {
-        throw NamespaceException.notImplemented(this, "drafts");
-    }
+    Drafts drafts();
 
     // ---- sessions ---------------------------------------------------------------------------------------------
 
@@ -536,48 +466,32 @@ public interface Namespace extends AutoCloseable {
     }
 
     /** Begins a session that serves a directory, unless that is 0. The directory is not {@linkplain Change#ifImplied implied} while the session lasts. */
-    default Session createSession(String mount, String client, long ttlMillis, long directory) {
-        throw NamespaceException.notImplemented(this, "createSession");
-    }
+    Session createSession(String mount, String client, long ttlMillis, long directory);
 
     /** The heartbeat. Writes nothing. SESSION_NOT_FOUND when the session has ended: what it had open may be gone. */
-    default Session renewSession(String mount, long session) {
-        throw NamespaceException.notImplemented(this, "renewSession");
-    }
+    Session renewSession(String mount, long session);
 
     /** Ends a session, one's own or that of somebody who is gone. SESSION_NOT_FOUND. */
-    default Session destroySession(String mount, long session) {
-        throw NamespaceException.notImplemented(this, "destroySession");
-    }
+    Session destroySession(String mount, long session);
 
     /** By number. */
-    default List<Session> sessions(String mount) {
-        throw NamespaceException.notImplemented(this, "sessions");
-    }
+    List<Session> sessions(String mount);
 
     /**
      * Gives an owner a lock of a file that its session has open, changes it or takes it away: fcntl(2) with F_SETLK, or flock(2). While others
      * have one that does not go with it, waits up to {@code waitMillis}, at most 5,000: to wait longer, ask again. SESSION_NOT_FOUND;
      * NOT_FOUND when the file is not open there; TOO_LARGE with 10,000 locks of a file.
      */
-    default LockResult setLock(String mount, FileLock wanted, long waitMillis) {
-        throw NamespaceException.notImplemented(this, "setLock");
-    }
+    LockResult setLock(String mount, FileLock wanted, long waitMillis);
 
     /** A lock that keeps {@code wanted} from being given, as F_GETLK; null when it would be. NOT_FOUND. */
-    default FileLock getLock(String mount, FileLock wanted) {
-        throw NamespaceException.notImplemented(this, "getLock");
-    }
+    FileLock getLock(String mount, FileLock wanted);
 
     /** Reads a directory, and leases it unless another client has just changed it. Fails with UNSUPPORTED if the server grants no leases. */
-    default DirectoryLease.Page leaseDirectory(String mount, DirectoryLease.Request request) {
-        throw NamespaceException.notImplemented(this, "leaseDirectory");
-    }
+    DirectoryLease.Page leaseDirectory(String mount, DirectoryLease.Request request);
 
     /** Registers a holder of directory leases or extends its leases, and returns the recalled ones. Fails as {@link #leaseDirectory} does. */
-    default DirectoryLease.Status renewDirectoryLeases(String mount, DirectoryLease.Renewal renewal) {
-        throw NamespaceException.notImplemented(this, "renewDirectoryLeases");
-    }
+    DirectoryLease.Status renewDirectoryLeases(String mount, DirectoryLease.Renewal renewal);
 
     // ---- watch ------------------------------------------------------------------------------------------------
 
@@ -592,18 +506,14 @@ public interface Namespace extends AutoCloseable {
      * As {@link #watch}, of a directory and everything below, wherever its directories move: what moves in is heard of from then on, what
      * moves out no more. Events stand in the order of commits across all directories. Nothing waits unread, so it never overflows.
      */
-    default Watch watchSubtree(String mount, long directory, long cursor) {
-        throw NamespaceException.notImplemented(this, "watchSubtree");
-    }
+    Watch watchSubtree(String mount, long directory, long cursor);
 
     /**
      * Works like {@link #watchSubtree}, and also reports each new fixed snapshot of the directory or of one below it.
      *
      * @throws NamespaceException UNSUPPORTED before format 9
      */
-    default Watch watchSubtreeWithLabels(String mount, long directory, long cursor) {
-        throw NamespaceException.notImplemented(this, "watchSubtreeWithLabels");
-    }
+    Watch watchSubtreeWithLabels(String mount, long directory, long cursor);
 
     /** A subscription. One reader. */
     interface Watch extends AutoCloseable {
@@ -611,7 +521,7 @@ public interface Namespace extends AutoCloseable {
         long cursor();
 
         /**
-         * Returns the id of the database to which the cursors belong, or 0 for a server before release 0.5.0. It is the same for all watches of a mount,
+         * Returns the id of the database to which the cursors belong. It is the same for all watches of a mount,
          * and differs in a restored copy. Save it with the cursor, for {@link #requireDatabase}.
          */
         default long databaseId() {
@@ -652,20 +562,14 @@ public interface Namespace extends AutoCloseable {
     // ---- copy ---------------------------------------------------------------------------------------------------
 
     /** The whole database at the present version, as files for a backup. Close it. UNSUPPORTED when there are none; OVERLOADED. */
-    default DatabaseCopy copyDatabase() {
-        throw new NamespaceException(Reason.UNSUPPORTED,
-                "this database does not support backups, because it has no data files to copy");
-    }
+    DatabaseCopy copyDatabase();
 
     /**
      * Opens the rows of all regions of a cluster, or of a PostgreSQL store, at the latest version, for a backup. Close it.
      *
      * @throws NamespaceException UNSUPPORTED if the database is a single server with its own files; OVERLOADED if a region has no leader
      */
-    default ClusterCopy copyCluster() {
-        throw new NamespaceException(Reason.UNSUPPORTED,
-                "this operation requires a cluster, but the database is not a cluster");
-    }
+    ClusterCopy copyCluster();
 
     /**
      * Runs one step of the restore of a mount's permanent tables. It requires a superuser.
@@ -673,24 +577,16 @@ public interface Namespace extends AutoCloseable {
      * @return the users and roles that the step names and this database lacks. The step leaves their privileges out
      * @throws NamespaceException ALREADY_EXISTS if the mount has or had tables, or if a view has the name of a table
      */
-    default List<String> restoreTables(String mount, TableRestore step) {
-        throw NamespaceException.notImplemented(this, "restoreTables");
-    }
+    List<String> restoreTables(String mount, TableRestore step);
 
     /** Runs one step of a partial restore. It requires a superuser. */
-    default MountRestore.Result restoreMount(String mount, MountRestore step) {
-        throw NamespaceException.notImplemented(this, "restoreMount");
-    }
+    MountRestore.Result restoreMount(String mount, MountRestore step);
 
     /** Returns the objects that are attached at or below a directory, by kind. For the root, these are all objects of the mount. It requires a superuser. */
-    default List<OwnedObjects> ownedObjects(String mount, long directory, long version) {
-        throw NamespaceException.notImplemented(this, "ownedObjects");
-    }
+    List<OwnedObjects> ownedObjects(String mount, long directory, long version);
 
-    /** Returns the directories to which something is attached. It omits missing and hidden ones. Needs {@link Capability#ATTACHMENTS}. */
-    default DirectoryAttachments attachments(String mount, List<Long> directories) {
-        throw NamespaceException.notImplemented(this, "attachments");
-    }
+    /** Returns the directories to which something is attached. It omits missing and hidden ones. */
+    DirectoryAttachments attachments(String mount, List<Long> directories);
 
     /**
      * Checks the consistency of all mounts at the latest version, while others change them. It repairs nothing.
@@ -698,9 +594,7 @@ public interface Namespace extends AutoCloseable {
      * @param findings receives each inconsistency
      * @param progress receives the number of directories checked so far, from time to time; what it throws ends the check
      */
-    default DatabaseCheck checkDatabase(Consumer<DatabaseCheck.Finding> findings, LongConsumer progress) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this database does not support consistency checks");
-    }
+    DatabaseCheck checkDatabase(Consumer<DatabaseCheck.Finding> findings, LongConsumer progress);
 
     @Override
     void close();

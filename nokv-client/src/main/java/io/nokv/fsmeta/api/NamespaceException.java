@@ -34,12 +34,6 @@ public final class NamespaceException extends RuntimeException {
         return new NamespaceException(Reason.NOT_FOUND, message, null, false);
     }
 
-    /** Returns the error of a method that an implementation lacks, because it was written for an earlier release. */
-    static NamespaceException notImplemented(Object implementation, String method) {
-        return new NamespaceException(Reason.UNSUPPORTED,
-                implementation.getClass().getName() + " does not implement " + method);
-    }
-
     public Reason reason() {
         return reason;
     }

@@ -30,9 +30,7 @@ public interface NamespaceTxn extends NamespaceView {
     }
 
     @Override
-    default TableWriter tables(String mount) {
-        throw NamespaceException.notImplemented(this, "tables");
-    }
+    TableWriter tables(String mount);
 
     /**
      * Merges a draft as {@link Drafts#merge} does, as a part of this transaction. Only changes of tables and merges of unrelated directories may precede
@@ -41,18 +39,14 @@ public interface NamespaceTxn extends NamespaceView {
      * @param options without a label or a dry run. The version 0 means the transaction's version
      * @return a result whose commit version is 0
      */
-    default MergeResult mergeDraft(String mount, long draft, MergeOptions options, LongConsumer progress) {
-        throw NamespaceException.notImplemented(this, "mergeDraft");
-    }
+    MergeResult mergeDraft(String mount, long draft, MergeOptions options, LongConsumer progress);
 
     /**
      * Makes the commit create a fixed snapshot of a directory at exactly its own version. A transaction can have one label.
      *
      * @throws NamespaceException ALREADY_EXISTS; NOT_FOUND unless the directory existed before the transaction
      */
-    default void labelCommit(String mount, long directory, CommitLabel label) {
-        throw NamespaceException.notImplemented(this, "labelCommit");
-    }
+    void labelCommit(String mount, long directory, CommitLabel label);
 
     /** A mark for {@link #rollbackTo}: undoes the changes since, for a statement that fails half-way. */
     int mark();
@@ -65,22 +59,16 @@ public interface NamespaceTxn extends NamespaceView {
      *
      * @return the outcomes for the first inodes of the request, at least one
      */
-    default List<RowLockRequest.Outcome> lockRows(RowLockRequest request) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this type of transaction cannot lock rows");
-    }
+    List<RowLockRequest.Outcome> lockRows(RowLockRequest request);
 
     /**
      * Makes the commit fail if another transaction moves a directory above one of these inodes, or changes that directory's permissions. A directory
      * among {@code inodes} counts too. Missing inodes are ignored. {@link #rollbackTo} undoes the call.
      */
-    default void dependOnPaths(String mount, List<Long> inodes) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this type of transaction cannot check paths");
-    }
+    void dependOnPaths(String mount, List<Long> inodes);
 
     /** Like {@link #dependOnPaths}, for a symlink or directory that a path leads through. The commit also fails if it is renamed or removed. */
-    default void dependOnComponent(String mount, long inode) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this type of transaction cannot check paths");
-    }
+    void dependOnComponent(String mount, long inode);
 
     /** Returns whether a path that the transaction depends on is known to have changed after the transaction's version. */
     default boolean hasChangedPath() {
@@ -93,9 +81,7 @@ public interface NamespaceTxn extends NamespaceView {
      *
      * @param notifies whether watches receive an event for each inode that the transaction has not written yet
      */
-    default void rewrite(String mount, List<Long> inodes, boolean notifies) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this type of transaction cannot rewrite inodes");
-    }
+    void rewrite(String mount, List<Long> inodes, boolean notifies);
 
     /**
      * Names the session of the transaction, so that deadlocks between its row locks and {@link AdvisoryLocks} are detected. It has no effect after the
@@ -109,9 +95,7 @@ public interface NamespaceTxn extends NamespaceView {
      *
      * @throws NamespaceException NOT_FOUND; WATCH_EXPIRED if the consumer has fallen behind the journal's retention
      */
-    default List<JournalEntry> claimChanges(String mount, String consumer, int limit) {
-        throw NamespaceException.notImplemented(this, "claimChanges");
-    }
+    List<JournalEntry> claimChanges(String mount, String consumer, int limit);
 
     /**
      * Notes why the caller may roll back. A consumer that {@linkplain ConsumerOptions#countsAttempts counts attempts} stores the reason with the changes
@@ -153,10 +137,7 @@ public interface NamespaceTxn extends NamespaceView {
      *
      * @throws NamespaceException CONFLICT if a commit since the old version conflicts with the earlier changes
      */
-    default void restartAt(int mark) {
-        throw new NamespaceException(Reason.UNSUPPORTED,
-                "cannot lock rows: this type of transaction cannot switch to the latest committed data");
-    }
+    void restartAt(int mark);
 
     /**
      * Moves an unused transaction to a version that also has the commits which still wait for the disk. A crash can undo these commits, so the caller
@@ -168,9 +149,7 @@ public interface NamespaceTxn extends NamespaceView {
      * Returns a view that shows this transaction's changes so far, and none of its later changes. The caller closes it before the transaction opens
      * another one, goes back to an earlier mark or commits.
      */
-    default NamespaceView frozenView() {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this type of transaction has no frozen views");
-    }
+    NamespaceView frozenView();
 
     /** Invalidates a mark and all later ones, and keeps the changes. A long transaction saves memory by this. */
     default void release(int mark) {}
@@ -186,47 +165,13 @@ public interface NamespaceTxn extends NamespaceView {
     /** Makes everything durable, or throws CONFLICT (retryable with a new transaction) and nothing happened. */
     long commit();
 
-    /**
-     * Commits as one participant of a transaction that the caller coordinates. NoKV's transactions fail with UNSUPPORTED, and stay open.
-     *
-     * @deprecated {@link #commit()} is atomic across mounts and regions
-     */
-    @Deprecated
-    default boolean commit(SharedCommit shared) {
-        throw NamespaceException.notImplemented(this, "commit(SharedCommit)");
-    }
-
-    /**
-     * Returns the result that {@link #leaveAnswer} has stored, or null. NoKV's transactions fail with UNSUPPORTED.
-     *
-     * @deprecated pass a request ID to {@link Namespace#transact}
-     */
-    @Deprecated
-    default byte[] earlierAnswer(String mount, RequestId id) {
-        throw NamespaceException.notImplemented(this, "earlierAnswer");
-    }
-
-    /**
-     * Stores a result with the changes, so that a retry finds it. NoKV's transactions fail with UNSUPPORTED.
-     *
-     * @deprecated pass a request ID to {@link Namespace#transact}
-     */
-    @Deprecated
-    default void leaveAnswer(String mount, RequestId id, byte[] answer) {
-        throw NamespaceException.notImplemented(this, "leaveAnswer");
-    }
-
     /** Whether there is nothing to commit. */
-    default boolean isReadOnly() {
-        throw NamespaceException.notImplemented(this, "isReadOnly");
-    }
+    boolean isReadOnly();
 
     /** Drops everything that was not committed. */
     @Override
     void close();
 
     /** Returns the latest stored views with this transaction's changes. Changes commit and roll back with the transaction. */
-    default StoredViews storedViews() {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this transaction cannot change views");
-    }
+    StoredViews storedViews();
 }

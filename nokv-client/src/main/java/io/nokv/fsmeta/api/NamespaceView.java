@@ -23,9 +23,7 @@ public interface NamespaceView extends AutoCloseable {
      * The same state as tables show it: what is in the trash is not there for lookups by name or number and for scans, however narrow.
      * The others of these methods answer as here, where it can be listed and looked up by who names the place. Closed with this view.
      */
-    default NamespaceView withoutTrash() {
-        throw NamespaceException.notImplemented(this, "withoutTrash");
-    }
+    NamespaceView withoutTrash();
 
     Mount mount(String name);
 
@@ -44,16 +42,10 @@ public interface NamespaceView extends AutoCloseable {
      * Resolves a path as if the entries that {@code filter} rejects did not exist. This includes the entries on the way and those that symlinks
      * lead through.
      */
-    default Entry lookupPath(String mount, byte[] path, boolean followLast, PathFilter filter) {
-        throw new NamespaceException(Reason.UNSUPPORTED,
-                "this implementation of NamespaceView does not support filtering by path");
-    }
+    Entry lookupPath(String mount, byte[] path, boolean followLast, PathFilter filter);
 
     /** Resolves a path that may be relative, as if the entries that {@code filter} rejects did not exist. */
-    default Entry lookupPath(String mount, EntryPath path, PathFilter filter) {
-        throw new NamespaceException(Reason.UNSUPPORTED,
-                "this implementation of NamespaceView does not support filtering by path");
-    }
+    Entry lookupPath(String mount, EntryPath path, PathFilter filter);
 
     Attributes getAttr(String mount, long inode);
 
@@ -72,14 +64,10 @@ public interface NamespaceView extends AutoCloseable {
     List<Attributes> batchGetAttr(String mount, List<Long> inodes);
 
     /** All names of these inodes, with attributes: one each, unless they are hard-linked; none for roots and what does not exist. */
-    default List<Entry> namesOf(String mount, List<Long> inodes) {
-        throw NamespaceException.notImplemented(this, "namesOf");
-    }
+    List<Entry> namesOf(String mount, List<Long> inodes);
 
     /** The directories in which the inode has a name: one, unless it is hard-linked; none for the root and what does not exist. */
-    default List<Long> parentsOf(String mount, long inode) {
-        throw NamespaceException.notImplemented(this, "parentsOf");
-    }
+    List<Long> parentsOf(String mount, long inode);
 
     /** Returns the parent of a directory that the caller knows to exist, or 0 for a root. It may come from a cache. */
     default long parentOfExisting(String mount, long directory) {
@@ -91,9 +79,7 @@ public interface NamespaceView extends AutoCloseable {
     byte[] pathOf(String mount, long inode);
 
     /** Returns the paths of several directories by their numbers, with batched reads. It leaves out the directories that this view does not show. */
-    default Map<Long, byte[]> pathsOf(String mount, Collection<Long> directories) {
-        throw NamespaceException.notImplemented(this, "pathsOf");
-    }
+    Map<Long, byte[]> pathsOf(String mount, Collection<Long> directories);
 
     /** Works like {@link #pathsOf} for directories that the caller knows to exist. Their paths may come from a cache without any read. */
     default Map<Long, byte[]> pathsOfExisting(String mount, Collection<Long> directories) {
@@ -124,17 +110,13 @@ public interface NamespaceView extends AutoCloseable {
      *
      * @param directories ascending and distinct
      */
-    default Rows<EntryBlock> scanDirectories(String mount, long[] directories, Set<EntryBlock.Field> fields) {
-        throw NamespaceException.notImplemented(this, "scanDirectories");
-    }
+    Rows<EntryBlock> scanDirectories(String mount, long[] directories, Set<EntryBlock.Field> fields);
 
     /**
      * Returns the entries that walks of some directories return, each once and in no particular order. One directory may be below another. As with
      * {@link #scanBlocksWithTrash}, the caller must leave out directories in the trash. It must not {@linkplain EntryBlock#rejectBounds reject} blocks.
      */
-    default Rows<EntryBlock> scanBelow(String mount, Collection<Long> directories, Set<EntryBlock.Field> fields) {
-        throw NamespaceException.notImplemented(this, "scanBelow");
-    }
+    Rows<EntryBlock> scanBelow(String mount, Collection<Long> directories, Set<EntryBlock.Field> fields);
 
     /**
      * Returns a way to run {@link #scanBelow} in the regions, one level at a time, or null if the caller should scan this view itself. The view of each
@@ -155,18 +137,14 @@ public interface NamespaceView extends AutoCloseable {
      * @param verifies whether all results must be verified. Otherwise, an entry that the caller finds in a directory proves its result
      * @param filter returns those of some ascending directories that a path may enter or end at, in the same order; null for all
      */
-    default List<DirectoryPath.Resolved> resolveDirectories(String mount, List<DirectoryPath> paths, boolean verifies,
-            UnaryOperator<long[]> filter) {
-        throw NamespaceException.notImplemented(this, "resolveDirectories");
-    }
+    List<DirectoryPath.Resolved> resolveDirectories(String mount, List<DirectoryPath> paths, boolean verifies,
+            UnaryOperator<long[]> filter);
 
     /**
      * Returns those of some directories whose own modes and ACLs let an identity list them, in the same order. The permissions may come from a cache,
      * so the result can include a directory that has been removed.
      */
-    default long[] listableBy(String mount, long[] directories, Identity who) {
-        throw NamespaceException.notImplemented(this, "listableBy");
-    }
+    long[] listableBy(String mount, long[] directories, Identity who);
 
     /**
      * Returns a function that scans the entries of one directory, as {@link #scanBlocks} does. It is meant for one depth-first walk of at most
@@ -288,36 +266,26 @@ public interface NamespaceView extends AutoCloseable {
     }
 
     /** Returns the counters of some directories in the same order, and reads them in one batch. It omits a number that is not a directory. */
-    default List<DirectoryCounters> countersOf(String mount, long[] directories) {
-        throw NamespaceException.notImplemented(this, "countersOf");
-    }
+    List<DirectoryCounters> countersOf(String mount, long[] directories);
 
     /**
      * As {@link Namespace#du}.
      *
      * @param tick called for every directory; what it throws ends the sum
      */
-    default DiskUsage du(String mount, long directory, Runnable tick) {
-        throw NamespaceException.notImplemented(this, "du");
-    }
+    DiskUsage du(String mount, long directory, Runnable tick);
 
     /** Extended attributes of the inodes {@code from} (inclusive) to {@code to} (exclusive; 0: no end), by inode and name. */
-    default Rows<InodeXattr> scanXattrs(String mount, long from, long to) {
-        throw NamespaceException.notImplemented(this, "scanXattrs");
-    }
+    Rows<InodeXattr> scanXattrs(String mount, long from, long to);
 
     /**
      * Extended attributes of one name by the first 256 bytes of the value and inode; null when the mount has no index that is ready at this
      * version.
      */
-    default Rows<InodeXattr> findXattrs(String mount, XattrName attribute, XattrValues values) {
-        throw NamespaceException.notImplemented(this, "findXattrs");
-    }
+    Rows<InodeXattr> findXattrs(String mount, XattrName attribute, XattrValues values);
 
     /** In the order in which they were made. */
-    default List<XattrIndex> indexes(String mount) {
-        throw NamespaceException.notImplemented(this, "indexes");
-    }
+    List<XattrIndex> indexes(String mount);
 
     /** Returns the indexes on columns, in the order of their creation. */
     default List<ColumnIndex> columnIndexes(String mount) {
@@ -345,14 +313,10 @@ public interface NamespaceView extends AutoCloseable {
     }
 
     /** Returns the uses of those blobs that have not been released. Only for administrators. */
-    default Map<BlobId, BlobUse> blobUses(String mount, Collection<BlobId> blobs) {
-        throw NamespaceException.notImplemented(this, "blobUses");
-    }
+    Map<BlobId, BlobUse> blobUses(String mount, Collection<BlobId> blobs);
 
     /** Returns the retained versions at which a file most likely had a blob that it has lost since. Only for administrators. */
-    default List<Long> versionsWithBlob(String mount, BlobId blob) {
-        throw NamespaceException.notImplemented(this, "versionsWithBlob");
-    }
+    List<Long> versionsWithBlob(String mount, BlobId blob);
 
     /**
      * Returns a test of whether an inode is in a fixed snapshot of this version. Only for administrators.
@@ -360,32 +324,20 @@ public interface NamespaceView extends AutoCloseable {
      * @param followSymlinks whether the targets of the snapshots' symlinks count, with everything below them. That walks each snapshot once
      * @return null unless only fixed snapshots keep this version
      */
-    default @Nullable LongPredicate labelledInodes(String mount, boolean followSymlinks) {
-        throw NamespaceException.notImplemented(this, "labelledInodes");
-    }
+    @Nullable
+    LongPredicate labelledInodes(String mount, boolean followSymlinks);
 
     /** See {@link Contents#read}. */
-    default ContentPage content(String mount, long inode, long offset, long length, int limit) {
-        throw new NamespaceException(Reason.UNSUPPORTED,
-                "this implementation of NamespaceView does not support reading file contents");
-    }
+    ContentPage content(String mount, long inode, long offset, long length, int limit);
 
     /** Returns the contents of the inodes {@code from} (inclusive) to {@code to} (exclusive; 0: no end). It leaves out files with neither a kind nor a checksum. */
-    default Rows<FileContent> scanContents(String mount, long from, long to) {
-        throw new NamespaceException(Reason.UNSUPPORTED,
-                "this implementation of NamespaceView does not support reading file contents");
-    }
+    Rows<FileContent> scanContents(String mount, long from, long to);
 
     /** Returns the extents of the same inodes as {@link #scanContents}, by inode and offset. */
-    default Rows<FileExtent> scanExtents(String mount, long from, long to) {
-        throw new NamespaceException(Reason.UNSUPPORTED,
-                "this implementation of NamespaceView does not support reading file contents");
-    }
+    Rows<FileExtent> scanExtents(String mount, long from, long to);
 
     /** By directory. */
-    default List<SubtreeAuthority> authorities(String mount) {
-        throw NamespaceException.notImplemented(this, "authorities");
-    }
+    List<SubtreeAuthority> authorities(String mount);
 
     List<Quota> quotas(String mount);
 
@@ -397,9 +349,7 @@ public interface NamespaceView extends AutoCloseable {
     }
 
     /** By number. */
-    default List<Session> sessions(String mount) {
-        throw NamespaceException.notImplemented(this, "sessions");
-    }
+    List<Session> sessions(String mount);
 
     /** Returns one session, or null if it does not exist. */
     default Session session(String mount, long id) {
@@ -415,31 +365,21 @@ public interface NamespaceView extends AutoCloseable {
     record UnlinkedFile(List<Long> directories, List<Long> sessions) {}
 
     /** Returns null unless the inode is an unlinked open file and the view shows the whole mount. */
-    default UnlinkedFile unlinkedFile(String mount, long inode) {
-        throw NamespaceException.notImplemented(this, "unlinkedFile");
-    }
+    UnlinkedFile unlinkedFile(String mount, long inode);
 
     /** By inode and session. */
-    default List<OpenFile> openFiles(String mount) {
-        throw NamespaceException.notImplemented(this, "openFiles");
-    }
+    List<OpenFile> openFiles(String mount);
 
     /** By inode, kind and first byte. */
-    default List<FileLock> locks(String mount) {
-        throw NamespaceException.notImplemented(this, "locks");
-    }
+    List<FileLock> locks(String mount);
 
     @Override
     void close();
 
-    default JournalView journals() {
-        throw NamespaceException.notImplemented(this, "journals");
-    }
+    JournalView journals();
 
     /** Returns the permanent tables of a mount. The result is closed with this view. */
-    default TableReader tables(String mount) {
-        throw NamespaceException.notImplemented(this, "tables");
-    }
+    TableReader tables(String mount);
 
     /** A predicate over the entries that a path passes through. */
     interface PathFilter {
@@ -477,13 +417,9 @@ public interface NamespaceView extends AutoCloseable {
     record TreeEntry(byte[] path, int depth, Entry entry) {}
 
     /** Returns those of some existing directories that are not private to another login. Only access control calls it. */
-    default long[] openTo(String mount, long[] directories, long login) {
-        throw NamespaceException.notImplemented(this, "openTo");
-    }
+    long[] openTo(String mount, long[] directories, long login);
 
     /** Works like {@link Namespace#listSubtree}, but shows the private directories of other logins as empty. Only access control calls it. */
-    default TreePage listSubtreeAs(String mount, long directory, TreeRange range, List<XattrName> xattrs, int limit,
-            long login) {
-        throw NamespaceException.notImplemented(this, "listSubtreeAs");
-    }
+    TreePage listSubtreeAs(String mount, long directory, TreeRange range, List<XattrName> xattrs, int limit,
+            long login);
 }

@@ -36,8 +36,5 @@ public interface SnapshotRetention {
      * Returns the size of the blobs that each snapshot or draft holds and that no file uses any more. A blob counts in full for every holder.
      * A user who sees only a part of the mount gets only fixed snapshots. The call reads a row for each such blob.
      */
-    default List<Space> measureBlobs(String mount) {
-        throw new NamespaceException(Reason.UNSUPPORTED,
-                "this type of namespace cannot measure the blobs of snapshots");
-    }
+    List<Space> measureBlobs(String mount);
 }

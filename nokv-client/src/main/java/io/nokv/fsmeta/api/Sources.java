@@ -33,26 +33,18 @@ public interface Sources {
      * Returns the {@linkplain SourceFacts#isMapped mapped} entries below a directory that have these identities, with a few names of each. The result
      * covers the first of up to {@link Namespace#MAX_PAGE} identities, and as many more as fit into about 1 MiB.
      */
-    default List<List<Match>> find(String mount, long directory, List<Identity> identities) {
-        throw NamespaceException.notImplemented(this, "find");
-    }
+    List<List<Match>> find(String mount, long directory, List<Identity> identities);
 
     /** Returns the recorded sources of a mount by directory and address, at {@code version} or at the latest one for 0. */
-    default List<Import> imports(String mount, long version) {
-        throw NamespaceException.notImplemented(this, "imports");
-    }
+    List<Import> imports(String mount, long version);
 
     /**
      * Records a step of a scan into a directory.
      *
      * @throws NamespaceException UNSUPPORTED before data format 8; NOT_FOUND if the directory has been removed
      */
-    default ScanStatus scan(String mount, long directory, ScanStep step) {
-        throw NamespaceException.notImplemented(this, "scan");
-    }
+    ScanStatus scan(String mount, long directory, ScanStep step);
 
     /** Returns a page of about 1 MiB of kept attributes. */
-    default KeptAttributes.Page kept(String mount, KeptAttributes.Query query) {
-        throw NamespaceException.notImplemented(this, "kept");
-    }
+    KeptAttributes.Page kept(String mount, KeptAttributes.Query query);
 }

@@ -10,17 +10,14 @@ public interface StoredViews {
     StoredView find(String mount, String name);
 
     /** Returns the view as it was at a version, or null. The user's current privileges apply. */
-    default @Nullable StoredView find(String mount, String name, long version) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this namespace cannot read earlier definitions of views");
-    }
+    @Nullable
+    StoredView find(String mount, String name, long version);
 
     /** Returns the views in the order of their names. */
     List<StoredView> list(String mount);
 
     /** Returns the views as they were at a version. The user's current privileges apply. */
-    default List<StoredView> list(String mount, long version) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this namespace cannot read earlier definitions of views");
-    }
+    List<StoredView> list(String mount, long version);
 
     /** Creates or replaces a view. A replaced view keeps its owner and readers. ALREADY_EXISTS unless {@code replace}; TOO_LARGE. */
     void put(String mount, String name, String query, List<StoredView.Field> columns, boolean replace);
@@ -39,14 +36,10 @@ public interface StoredViews {
     void setReaders(String mount, String name, List<String> users, boolean grant);
 
     /** Transfers a view to the user or role with an id. NOT_FOUND for the view. */
-    default void setOwner(String mount, String name, long owner) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this namespace cannot change the owner of a view");
-    }
+    void setOwner(String mount, String name, long owner);
 
     /** Gives a view another name and query, and keeps its owner and readers. NOT_FOUND for the view; ALREADY_EXISTS for the name. */
-    default void rename(String mount, String name, String newName, String query) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this namespace cannot rename a view");
-    }
+    void rename(String mount, String name, String newName, String query);
 
     /** Returns the views of all of a mount's users, so that the change of a table can update those that depend on it. */
     default StoredViews forDependencies(String mount) {
@@ -54,7 +47,5 @@ public interface StoredViews {
     }
 
     /** Replaces only the query of a view, also in a retired mount and on a full disk. NOT_FOUND for the view. */
-    default void setQuery(String mount, String name, String query) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this namespace cannot update the query of a view");
-    }
+    void setQuery(String mount, String name, String query);
 }

@@ -83,9 +83,7 @@ public interface TableWriter extends TableReader {
      *
      * @param entries returns the next entry in key order, or null at the end
      */
-    default void ingest(StoredTable table, long space, Supplier<@Nullable Write> entries) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this store cannot ingest the entries of an index");
-    }
+    void ingest(StoredTable table, long space, Supplier<@Nullable Write> entries);
 
     /**
      * Returns the next values of a sequence, ascending. A sequence counts from 0. A rollback does not give values back, and a restart or another node
@@ -117,29 +115,21 @@ public interface TableWriter extends TableReader {
      *
      * @return as {@link #lockTable}
      */
-    default RowLockRequest.Outcome lockDefinition(StoredTable table, RowLockRequest.Mode mode,
-            RowLockRequest.Policy policy) {
-        throw NamespaceException.notImplemented(this, "lockDefinition");
-    }
+    RowLockRequest.Outcome lockDefinition(StoredTable table, RowLockRequest.Mode mode,
+            RowLockRequest.Policy policy);
 
     /**
      * Returns whether another transaction has committed rows, a definition or privileges of a table after a version.
      *
      * @param table with the {@linkplain StoredTable#version version of its definition} that this transaction saw then
      */
-    default boolean hasChangedSince(StoredTable table, long version) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this implementation cannot detect changes of a table");
-    }
+    boolean hasChangedSince(StoredTable table, long version);
 
     /** Makes the commit fail if another transaction writes to a table or alters it after this transaction's version. */
-    default void requireUnchanged(StoredTable table) {
-        throw NamespaceException.notImplemented(this, "requireUnchanged");
-    }
+    void requireUnchanged(StoredTable table);
 
     /** Makes this transaction a writer of a table without changing a row. It then conflicts with a concurrent change of the definition. */
-    default void dependOnDefinition(StoredTable table) {
-        throw NamespaceException.notImplemented(this, "dependOnDefinition");
-    }
+    void dependOnDefinition(StoredTable table);
 
     /** Returns the value of a guard, which is an entry that other transactions can {@linkplain #dependOnGuards depend on}. It is a stored format. */
     static byte[] guardValue() {
@@ -152,14 +142,10 @@ public interface TableWriter extends TableReader {
      *
      * @param keys at which this transaction reads a {@link #guardValue}
      */
-    default void dependOnGuards(StoredTable table, long space, List<byte[]> keys) {
-        throw NamespaceException.notImplemented(this, "dependOnGuards");
-    }
+    void dependOnGuards(StoredTable table, long space, List<byte[]> keys);
 
     /** Works like {@link #lockKeys} with SHARE and WAIT, but only a deleted guard counts as CHANGED. A transaction with many locks takes no more. */
-    default List<RowLockRequest.Outcome> lockGuards(StoredTable table, long space, List<byte[]> keys) {
-        throw NamespaceException.notImplemented(this, "lockGuards");
-    }
+    List<RowLockRequest.Outcome> lockGuards(StoredTable table, long space, List<byte[]> keys);
 
     /**
      * Works like {@link #lockKeys} with EXCLUSIVE on rows, and also excludes {@link #lockGuards} on their guards. A row is not held while one of its guards
@@ -167,15 +153,12 @@ public interface TableWriter extends TableReader {
      *
      * @param guards for each row, the keys of its guards by their key spaces
      */
-    default List<RowLockRequest.Outcome> lockParents(StoredTable table, List<byte[]> keys,
-            List<Map<Long, byte[]>> guards, RowLockRequest.Policy policy, int wanted) {
-        throw NamespaceException.notImplemented(this, "lockParents");
-    }
+    List<RowLockRequest.Outcome> lockParents(StoredTable table, List<byte[]> keys,
+            List<Map<Long, byte[]>> guards, RowLockRequest.Policy policy, int wanted);
 
     /** Returns a table under any name as this transaction reads it now, or null if it was dropped. */
-    default @Nullable StoredTable findAgain(StoredTable table) {
-        throw NamespaceException.notImplemented(this, "findAgain");
-    }
+    @Nullable
+    StoredTable findAgain(StoredTable table);
 
     /**
      * Returns these tables without checks of privileges, because a foreign key also holds for tables that the user cannot access. The caller must not
@@ -186,9 +169,7 @@ public interface TableWriter extends TableReader {
     }
 
     /** Fails with UNSUPPORTED while a cluster has nodes that cannot read a storage format. The message starts with {@code feature}. */
-    default void requireFormat(int format, String feature) {
-        throw NamespaceException.notImplemented(this, "requireFormat");
-    }
+    void requireFormat(int format, String feature);
 
     /** Replaces the {@link #creators}. The commit fails with CONFLICT if another transaction has done so meanwhile. */
     void setCreators(List<Long> creators);
@@ -197,9 +178,7 @@ public interface TableWriter extends TableReader {
     void setLimit(long bytes);
 
     /** Returns whether all nodes can read a storage format. */
-    default boolean hasFormat(int format) {
-        throw NamespaceException.notImplemented(this, "hasFormat");
-    }
+    boolean hasFormat(int format);
 
     /** Returns whether the database's storage format has a feature. */
     default boolean isActive(FormatFeature feature) {

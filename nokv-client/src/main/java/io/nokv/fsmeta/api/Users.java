@@ -76,18 +76,14 @@ public interface Users {
      *
      * @throws NamespaceException INVALID_ARGUMENT if the directory has not been removed, because the grant would cover its current files
      */
-    default User grantRemoved(String name, String mount, long directory, long version) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "these users cannot be granted removed directories");
-    }
+    User grantRemoved(String name, String mount, long directory, long version);
 
     /**
      * Grants the directory at an escaped absolute path. Each scan moves the grant to the directory that has this path then.
      *
      * @throws NamespaceException UNSUPPORTED before data format 8
      */
-    default User grantPath(String name, String mount, long directory, Privilege privilege, String path) {
-        throw NamespaceException.notImplemented(this, "grantPath");
-    }
+    User grantPath(String name, String mount, long directory, Privilege privilege, String path);
 
     /** Returns the grants that are suspended or bound to a path. */
     default List<BoundGrant> boundGrants() {
@@ -95,9 +91,7 @@ public interface Users {
     }
 
     /** Gives each suspended grant at or below a directory to the directory that has its path now, and returns their number. */
-    default int resumeGrants(String mount, long directory) {
-        throw NamespaceException.notImplemented(this, "resumeGrants");
-    }
+    int resumeGrants(String mount, long directory);
 
     /**
      * Makes the user a member of the role, or no more. NOT_FOUND for either; INTO_ITSELF when the role is a member of the user, or the same.
@@ -113,30 +107,22 @@ public interface Users {
      * @param setting null, with a null value, for all settings
      * @param value null to remove the setting
      */
-    default User setSetting(String name, String setting, String value) {
-        throw NamespaceException.notImplemented(this, "setSetting");
-    }
+    User setSetting(String name, String setting, String value);
 
     /**
      * Gives the user an {@link AccessKey}.
      *
      * @throws NamespaceException NOT_FOUND; ALREADY_EXISTS if any user has that id; INVALID_ARGUMENT; TOO_LARGE
      */
-    default User addAccessKey(String name, String id, String verifier) {
-        throw NamespaceException.notImplemented(this, "addAccessKey");
-    }
+    User addAccessKey(String name, String id, String verifier);
 
     /** Revokes an access key. Fails with NOT_FOUND unless the user has it. */
-    default User dropAccessKey(String name, String id) {
-        throw NamespaceException.notImplemented(this, "dropAccessKey");
-    }
+    User dropAccessKey(String name, String id);
 
     /**
      * Applies the changes in one transaction, so that a failure applies none. Each change sees those before it, and may run more than once.
      *
      * @param changes each calls changing methods of the instance that it receives, on the calling thread
      */
-    default void atomically(List<Consumer<Users>> changes) {
-        throw NamespaceException.notImplemented(this, "atomically");
-    }
+    void atomically(List<Consumer<Users>> changes);
 }

@@ -38,6 +38,7 @@ import io.nokv.proto.fsmeta.v1.DropIndexRequest;
 import io.nokv.proto.fsmeta.v1.FinalizeUpgradeRequest;
 import io.nokv.proto.fsmeta.v1.GetAttachmentsRequest;
 import io.nokv.proto.fsmeta.v1.GetAttachmentsResponse;
+import io.nokv.proto.fsmeta.v1.GetCapabilitiesRequest;
 import io.nokv.proto.fsmeta.v1.GetMountRequest;
 import io.nokv.proto.fsmeta.v1.GetQuotaUsageRequest;
 import io.nokv.proto.fsmeta.v1.GetStorageFormatRequest;
@@ -54,6 +55,7 @@ import io.nokv.proto.fsmeta.v1.RestoreMountResponse;
 import io.nokv.proto.fsmeta.v1.RetireMountRequest;
 import io.nokv.proto.fsmeta.v1.SetQuotaRequest;
 import io.nokv.proto.fsmeta.v1.StorageFormatInfo;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -67,7 +69,11 @@ public sealed interface ClientAdministration extends Namespace permits Namespace
 
     @Override
     default Set<Capability> capabilities() {
-        return RemoteCapabilities.read(connection());
+        List<String> names = connection().call(Rpc.GET_CAPABILITIES, GetCapabilitiesRequest.getDefaultInstance())
+                .getNamesList();
+        Set<Capability> found = EnumSet.allOf(Capability.class);
+        found.removeIf(capability -> !names.contains(capability.name()));
+        return found;
     }
 
     @Override

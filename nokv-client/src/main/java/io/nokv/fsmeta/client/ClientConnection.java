@@ -8,25 +8,19 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.CompositeCallCredentials;
 import io.grpc.CompositeChannelCredentials;
-import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
-import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.nokv.base.thread.VirtualThreads;
 import io.nokv.fsmeta.api.BlobTransfers;
-import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.grpc.wire.Rpc;
-import io.nokv.fsmeta.grpc.wire.WireErrors;
 import io.nokv.proto.fsmeta.v1.LeaderHint;
 import io.nokv.proto.fsmeta.v1.WatchSubtreeRequest;
 import java.net.InetSocketAddress;
@@ -71,7 +65,7 @@ final class ClientConnection {
         if (authorization != null) {
             all.add(authorization);
         }
-        all.add(new ResponseLimitHeader(options.maxResponseBytes()));
+        all.add(new ClientHeaders(options.maxResponseBytes()));
         all.addAll(interceptors);
         channel = channelTo(options.host(), options.credentials(), failover).intercept(all).build();
         router = !options.leaderRouting()
@@ -79,7 +73,9 @@ final class ClientConnection {
                 : new LeaderRouter(channel, new LeaderConnections(options, hint -> connectTo(hint, all)));
         retries = new RetryScheduler(loop, channel, ServerList.describe(options.host(), options.port()),
                 options.maxAttempts(), failover, System::nanoTime);
-        transport = options.pipelined() ? new PipelineTransport(channel, loop) : new UnaryTransport(channel);
+        transport = new ReleaseCheck(
+                options.pipelined() ? new PipelineTransport(channel, loop) : new UnaryTransport(channel), channel,
+                retries.target());
         retries.through(transport);
         watches = new WatchLines(retries);
         transfers = new TransferChannels(options.host(),
@@ -223,26 +219,9 @@ final class ClientConnection {
         return retries;
     }
 
-    /** Creates a streaming call. If the server lacks it, its error names the release that has it. */
+    /** Creates a streaming call. */
     <Q, R> ClientCall<Q, R> newCall(Rpc<Q, R> rpc) {
-        return new SimpleForwardingClientCall<>(streams().newCall(rpc.method())) {
-            @Override
-            public void start(Listener<R> listener, Metadata headers) {
-                super.start(new SimpleForwardingClientCallListener<>(listener) {
-                    @Override
-                    public void onClose(Status status, Metadata trailers) {
-                        if (status.getCode() == Status.Code.UNIMPLEMENTED
-                                && WireErrors.refusal(status, trailers) == null) {
-                            String requirement = EarlierReleases.requirementOf(rpc.name());
-                            super.onClose(status.withDescription(requirement),
-                                    WireErrors.trailers(Reason.UNSUPPORTED, requirement));
-                        } else {
-                            super.onClose(status, trailers);
-                        }
-                    }
-                }, headers);
-            }
-        };
+        return streams().newCall(rpc.method());
     }
 
     TransferChannels transfers() {

@@ -5,8 +5,6 @@ import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.RestoreResult;
@@ -83,43 +81,27 @@ public sealed interface ClientSnapshots extends Namespace permits NamespaceClien
                         .setMessage(message).setAuthor(author).setKeepExisting(keepExisting).build()));
     }
 
-    /** Applies the rule in the client if the server is of release 0.4.0 or earlier. */
     @Override
     default ResolvedVersion resolveVersion(String mount, String name, @Nullable EntryPath path) {
         ResolveVersionRequest.Builder request = ResolveVersionRequest.newBuilder().setMount(mount).setName(name);
         if (path != null) {
             request.setPath(WirePaths.path(path));
         }
-        try {
-            ResolveVersionResponse response = connection().call(Rpc.RESOLVE_VERSION, request.build());
-            return new ResolvedVersion(response.getVersion(),
-                    response.hasSnapshot() ? WireValues.snapshot(response.getSnapshot()) : null);
-        } catch (NamespaceException e) {
-            if (e.reason() != Reason.UNSUPPORTED) {
-                throw e;
-            }
-            return Namespace.super.resolveVersion(mount, name, path);
-        }
+        ResolveVersionResponse response = connection().call(Rpc.RESOLVE_VERSION, request.build());
+        return new ResolvedVersion(response.getVersion(),
+                response.hasSnapshot() ? WireValues.snapshot(response.getSnapshot()) : null);
     }
 
-    /** A server of release 0.5.0 resolves only the version. For an earlier one, the client applies the rule. */
     @Override
     default ResolvedPath resolvePath(String mount, String name, EntryPath path) {
-        try {
-            ResolveVersionResponse response = connection().call(Rpc.RESOLVE_VERSION, ResolveVersionRequest.newBuilder()
-                    .setMount(mount).setName(name).setPath(WirePaths.path(path)).setResolvePath(true).build());
-            return new ResolvedPath(response.getVersion(),
-                    response.hasSnapshot() ? WireValues.snapshot(response.getSnapshot()) : null,
-                    response.getPath().isEmpty()
-                            ? path
-                            : EntryPath.of(response.getPath().toByteArray()).with(path.symlinks()),
-                    response.getChildrenList().stream().map(child -> FileName.of(child.toByteArray())).toList());
-        } catch (NamespaceException e) {
-            if (e.reason() != Reason.UNSUPPORTED) {
-                throw e;
-            }
-            return Namespace.super.resolvePath(mount, name, path);
-        }
+        ResolveVersionResponse response = connection().call(Rpc.RESOLVE_VERSION, ResolveVersionRequest.newBuilder()
+                .setMount(mount).setName(name).setPath(WirePaths.path(path)).setResolvePath(true).build());
+        return new ResolvedPath(response.getVersion(),
+                response.hasSnapshot() ? WireValues.snapshot(response.getSnapshot()) : null,
+                response.getPath().isEmpty()
+                        ? path
+                        : EntryPath.of(response.getPath().toByteArray()).with(path.symlinks()),
+                response.getChildrenList().stream().map(child -> FileName.of(child.toByteArray())).toList());
     }
 
     @Override

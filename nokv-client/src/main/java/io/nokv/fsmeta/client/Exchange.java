@@ -3,7 +3,6 @@ package io.nokv.fsmeta.client;
 import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 import io.nokv.fsmeta.api.CallContext;
-import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.MutationResult.Refusal;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -132,10 +131,6 @@ final class Exchange<Q, R> {
 
     /** @param step the index of the failed step of a transaction, or -1 */
     void refused(Refusal refusal, int step, boolean regionUnavailable) {
-        if (EarlierReleases.isUnknownCall(refusal.reason(), refusal.message())) {
-            unimplemented();
-            return;
-        }
         isRegionUnavailable = regionUnavailable;
         if (dependsOnNode(refusal) && leaveLeader(refusal.reason() == Reason.UNKNOWN_OUTCOME)) {
             return;
@@ -187,7 +182,8 @@ final class Exchange<Q, R> {
             return;
         }
         if (why.getCode() == Status.Code.UNIMPLEMENTED) {
-            unimplemented();
+            refused(new Refusal(Reason.UNSUPPORTED,
+                    "the server does not implement " + rpc.name() + "; check its address and its release"));
             return;
         }
         long limit = WireErrors.sizeLimit(why);
@@ -209,11 +205,6 @@ final class Exchange<Q, R> {
         } else {
             complete(new Refusal(reason(why), text(why)));
         }
-    }
-
-    /** Ends a call that the server lacks. Both transports report that in the same way. */
-    private void unimplemented() {
-        refused(new Refusal(Reason.UNSUPPORTED, EarlierReleases.requirementOf(rpc.name())));
     }
 
     /** The server read nothing but the size of the request, and takes no more than {@code limit} bytes. */

@@ -213,11 +213,6 @@ record RemoteBlobs(ClientConnection connection) implements BlobTransfers {
             call.halfClose();
             attempt.awaitEnd();
             return isSame ? Match.SAME : response.getAccessible() ? Match.ONLY_SERVER : Match.NOT_AT_SERVER;
-        } catch (NamespaceException e) {
-            if (e.reason() != Reason.UNSUPPORTED) {
-                throw e;
-            }
-            return Match.UNKNOWN;
         }
     }
 

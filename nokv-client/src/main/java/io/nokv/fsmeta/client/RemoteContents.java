@@ -15,8 +15,6 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
-import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RetainedBytes;
 import io.nokv.fsmeta.api.Uploads;
 import io.nokv.fsmeta.grpc.wire.Rpc;
@@ -53,7 +51,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The {@link Contents} of a server. */
 final class RemoteContents implements Contents {
-
     private final ClientConnection connection;
 
     RemoteContents(ClientConnection connection) {
@@ -179,13 +176,8 @@ final class RemoteContents implements Contents {
 
     @Override
     public Mount setStorage(String mount, MountStorage storage) {
-        Mount changed = WireValues.mount(connection.call(Rpc.SET_MOUNT_STORAGE,
+        return WireValues.mount(connection.call(Rpc.SET_MOUNT_STORAGE,
                 SetMountStorageRequest.newBuilder().setMount(mount).setStorage(WireContents.storage(storage)).build()));
-        if (storage.inlineBytes() != 0 && changed.storage().inlineBytes() == 0) {
-            throw new NamespaceException(Reason.UNSUPPORTED,
-                    "the size limit of inline files needs a server of release 0.6.0; the other settings were stored");
-        }
-        return changed;
     }
 
     private static BlobsRequest request(String mount, List<BlobId> blobs) {

@@ -67,19 +67,10 @@ final class RemoteJournals implements Journals {
     @Override
     public JournalConsumer createConsumer(String mount, String name, long directory, long afterVersion, boolean audit,
             String followPath, ConsumerOptions options) {
-        JournalConsumer created = WireJournals.consumer(connection.call(Rpc.CREATE_CONSUMER,
+        return WireJournals.consumer(connection.call(Rpc.CREATE_CONSUMER,
                 CreateConsumerRequest.newBuilder().setMount(mount).setName(name).setDirectory(directory)
                         .setAfterVersion(afterVersion).setAudit(audit).setFollowPath(followPath)
                         .setSettings(WireJournals.options(options)).build()));
-        if (!created.options().equals(options) || (created.followPath().isEmpty() && !followPath.matches("/?"))) {
-            dropConsumer(mount, name);
-            throw ignoredByServer("a consumer with options or a path");
-        }
-        return created;
-    }
-
-    private static NamespaceException ignoredByServer(String feature) {
-        return new NamespaceException(Reason.UNSUPPORTED, feature + " requires a server of release 0.5.0 or later");
     }
 
     @Override
@@ -109,9 +100,30 @@ final class RemoteJournals implements Journals {
 
     @Override
     public void fail(String mount, String consumer, ChangeFailure failure) {
-        if (!connection.call(Rpc.RELEASE_CHANGES, WireJournals.request(mount, consumer, failure))
-                .getFailureRecorded()) {
-            throw ignoredByServer("recording a failure");
-        }
+        connection.call(Rpc.RELEASE_CHANGES, WireJournals.request(mount, consumer, failure));
+    }
+
+    @Override
+    public JournalInfo setOmitsLinkChanges(String mount, long retentionMillis, long maxBytes, boolean omits) {
+        throw onlyInSql("omit link changes from a journal");
+    }
+
+    @Override
+    public void alterConsumer(String mount, String name, ConsumerOptions options) {
+        throw onlyInSql("alter a consumer");
+    }
+
+    @Override
+    public void requeue(String mount, String consumer, long id) {
+        throw onlyInSql("requeue a change");
+    }
+
+    @Override
+    public void discard(String mount, String consumer, long id) {
+        throw onlyInSql("discard a change");
+    }
+
+    private static NamespaceException onlyInSql(String action) {
+        return new NamespaceException(Reason.UNSUPPORTED, "cannot " + action + " over gRPC; use SQL");
     }
 }

@@ -1,7 +1,7 @@
 package io.nokv.fsmeta.client;
 
 import io.nokv.base.error.AdmissionRejected;
-import io.nokv.fsmeta.api.EarlierReleases;
+import io.nokv.base.error.NodeIsolated;
 import io.nokv.fsmeta.api.MutationResult.Refusal;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
@@ -85,7 +85,7 @@ final class RetryState {
             startNanos = clockNanos.getAsLong();
         }
         if (reason == Reason.OVERLOADED) {
-            isInOutage |= isRegionUnavailable || EarlierReleases.isFromIsolatedNode(error.message())
+            isInOutage |= isRegionUnavailable || error.message().endsWith(NodeIsolated.MESSAGE)
                     || clockNanos.getAsLong() - attemptStartNanos >= LEADER_WAIT_NANOS;
             return isInOutage || wasQueued || persists();
         }

@@ -1,6 +1,6 @@
 package io.nokv.fsmeta.client;
 
-import io.nokv.fsmeta.api.Capability;
+import io.nokv.base.format.ProductRelease;
 import io.nokv.fsmeta.api.Namespace.Watch;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -154,7 +154,7 @@ final class StreamWatch implements Watch {
                 WatchSubtreeResponse response = message.response;
                 losses = 0;
                 if (response.hasReady() && request.getLabels() && !response.getReady().getLabels()) {
-                    end = new Delivery.End(message.from, Reason.UNSUPPORTED, Capability.LABEL_EVENTS.requirement());
+                    end = new Delivery.End(message.from, Reason.UNSUPPORTED, ProductRelease.serverTooOld("the server"));
                     break;
                 }
                 if (response.hasReady()) {

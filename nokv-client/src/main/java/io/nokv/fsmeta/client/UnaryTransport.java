@@ -107,7 +107,7 @@ final class UnaryTransport implements Transport {
             }
             Refusal refusal = WireErrors.refusal(status, trailers);
             if (refusal != null) {
-                exchange.refused(refusal, WireErrors.step(trailers, refusal.message()),
+                exchange.refused(refusal, WireErrors.step(trailers),
                         WireErrors.isRegionUnavailable(trailers));
             } else {
                 exchange.lost(status, onWire);

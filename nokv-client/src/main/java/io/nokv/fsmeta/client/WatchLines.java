@@ -48,8 +48,6 @@ final class WatchLines {
 
     private final RetryScheduler retries;
     private Shared shared;
-    /** Whether the server knows only one watch for each call. */
-    private boolean apart;
 
     WatchLines(RetryScheduler retries) {
         this.retries = retries;
@@ -61,16 +59,11 @@ final class WatchLines {
      * @param room for messages before the first {@link Sender#take}
      * @throws IllegalStateException when the client is closed
      */
-    Sender open(WatchSubtreeRequest request, int room, Receiver receiver) {
-        synchronized (this) {
-            if (!apart) {
-                if (shared == null || shared.over != null) {
-                    shared = new Shared();
-                }
-                return shared.open(request, room, receiver);
-            }
+    synchronized Sender open(WatchSubtreeRequest request, int room, Receiver receiver) {
+        if (shared == null || shared.over != null) {
+            shared = new Shared();
         }
-        return new Single(request, room, receiver);
+        return shared.open(request, room, receiver);
     }
 
     private static void tellEnd(Receiver receiver, Status status, Metadata trailers) {
@@ -163,52 +156,12 @@ final class WatchLines {
             List<Receiver> left;
             synchronized (WatchLines.this) {
                 over = status;
-                apart |= status.getCode() == Status.Code.UNIMPLEMENTED;
                 left = List.copyOf(receivers.values());
                 receivers.clear();
             }
             for (Receiver receiver : left) {
-                if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-                    receiver.end(Reason.CLOSED, "the server does not support several watches on one stream");
-                } else {
-                    tellEnd(receiver, status, trailers);
-                }
+                tellEnd(receiver, status, trailers);
             }
-        }
-    }
-
-    /** A call for one watch. */
-    private final class Single extends ClientCall.Listener<WatchSubtreeResponse> implements Sender {
-        private final ClientCall<WatchSubtreeRequest, WatchSubtreeResponse> call = retries
-                .newCall(Rpc.WATCH_SUBTREE.method());
-        private final Receiver receiver;
-
-        Single(WatchSubtreeRequest request, int room, Receiver receiver) {
-            this.receiver = receiver;
-            call.start(this, new Metadata());
-            call.request(room);
-            call.sendMessage(request);
-            call.halfClose();
-        }
-
-        @Override
-        public void take() {
-            call.request(1);
-        }
-
-        @Override
-        public void close() {
-            call.cancel("the watch was closed", null);
-        }
-
-        @Override
-        public void onMessage(WatchSubtreeResponse message) {
-            receiver.message(message);
-        }
-
-        @Override
-        public void onClose(Status status, Metadata trailers) {
-            tellEnd(receiver, status, trailers);
         }
     }
 }

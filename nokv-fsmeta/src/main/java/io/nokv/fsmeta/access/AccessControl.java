@@ -91,7 +91,7 @@ public final class AccessControl {
     }
 
     Actor actorOf(Rights rights) {
-        return new UserActor(all, rights);
+        return new UserActor(rights);
     }
 
     /** Runs a call that another node has forwarded, with the rights of the user that its {@link CallContext} names. */
@@ -101,6 +101,6 @@ public final class AccessControl {
             return call.get();
         }
         Rights rights = new Rights(this, all.users(), context.actor().principal());
-        return context.withActor(new UserActor(all, rights)).call(call);
+        return context.withActor(new UserActor(rights)).call(call);
     }
 }

@@ -28,7 +28,7 @@ final class CallGuard {
     CallGuard(LocalNamespace all, Rights rights) {
         this.all = all;
         this.rights = rights;
-        this.actor = new UserActor(all, rights);
+        this.actor = new UserActor(rights);
     }
 
     /** Reads in the whole mount, or in the part of it that the user may see. */

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableWriter;
 import io.nokv.fsmeta.api.User;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -112,6 +113,48 @@ final class GuardedTables extends GuardedTableReader<TableWriter> implements Tab
     @Override
     public TableWriter forConstraints() {
         return all.forConstraints();
+    }
+
+    @Override
+    public RowLockRequest.Outcome lockDefinition(StoredTable table, RowLockRequest.Mode mode,
+            RowLockRequest.Policy policy) {
+        throw onlyForConstraints("lockDefinition");
+    }
+
+    @Override
+    public void requireUnchanged(StoredTable table) {
+        throw onlyForConstraints("requireUnchanged");
+    }
+
+    @Override
+    public void dependOnDefinition(StoredTable table) {
+        throw onlyForConstraints("dependOnDefinition");
+    }
+
+    @Override
+    public void dependOnGuards(StoredTable table, long space, List<byte[]> keys) {
+        throw onlyForConstraints("dependOnGuards");
+    }
+
+    @Override
+    public List<RowLockRequest.Outcome> lockGuards(StoredTable table, long space, List<byte[]> keys) {
+        throw onlyForConstraints("lockGuards");
+    }
+
+    @Override
+    public List<RowLockRequest.Outcome> lockParents(StoredTable table, List<byte[]> keys,
+            List<Map<Long, byte[]>> guards, RowLockRequest.Policy policy, int wanted) {
+        throw onlyForConstraints("lockParents");
+    }
+
+    @Override
+    public @Nullable StoredTable findAgain(StoredTable table) {
+        throw onlyForConstraints("findAgain");
+    }
+
+    /** The server takes these locks for every user, so it calls them on the result of {@link #forConstraints}. */
+    private static NamespaceException onlyForConstraints(String method) {
+        return new NamespaceException(Reason.UNSUPPORTED, "cannot call " + method + " as a user; use forConstraints");
     }
 
     @Override

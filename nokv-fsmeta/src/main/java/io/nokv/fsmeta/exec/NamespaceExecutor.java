@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Journals;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.TableCodec;
 import io.nokv.fsmeta.api.Users;
@@ -275,7 +276,11 @@ public final class NamespaceExecutor
     @Override
     public DatabaseCopy copyDatabase() {
         Supplier<DatabaseCopy> files = copies;
-        return files == null ? ExecutorAdministration.super.copyDatabase() : gate.call(files);
+        if (files == null) {
+            throw new NamespaceException(Reason.UNSUPPORTED,
+                    "this database does not support backups, because it has no data files to copy");
+        }
+        return gate.call(files);
     }
 
     /** Waits until interrupted restores and labels have finished, all that was removed for good is gone, and the subtree totals are up to date. */

@@ -76,6 +76,7 @@ import io.nokv.proto.fsmeta.v1.SnapshotSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.SourceInfo;
 import io.nokv.proto.fsmeta.v1.StorageFormatInfo;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Mounts, quotas and snapshots. */
 final class AdminCalls {
@@ -91,7 +92,7 @@ final class AdminCalls {
 
     void bindTo(Binder binder) {
         binder.bind(Rpc.GET_CAPABILITIES, _ -> GetCapabilitiesResponse.newBuilder()
-                .addAllNames(namespace.capabilities().stream().map(Capability::name).toList()).build());
+                .addAllNames(Stream.of(Capability.values()).map(Capability::name).toList()).build());
         binder.bind(Rpc.GET_STORAGE_FORMAT, _ -> format(namespace.storageFormat()));
         binder.bind(Rpc.FINALIZE_UPGRADE, q -> format(namespace.finalizeUpgrade(q.getKeepShared())));
         binder.bind(Rpc.CHECK_UPGRADE, this::checkUpgrade);

@@ -167,8 +167,7 @@ public final class FsmetaGrpcServer implements AutoCloseable {
         CallThreads threads = CallThreads.start(requests, hints != null);
         EventLoopGroup acceptor = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("nokv-grpc-accept", true),
                 NioIoHandler.newFactory());
-        LegacyJavaClients legacy = new LegacyJavaClients();
-        EventLoopGroup workers = LegacyJavaClients.newEventLoops(Runtime.getRuntime().availableProcessors(),
+        EventLoopGroup workers = UploadWindows.newEventLoops(Runtime.getRuntime().availableProcessors(),
                 new LoopThreads("nokv-grpc"));
         ServerServiceDefinition service = service(namespaces, admissions, authenticator, options, metrics, streams,
                 threads, answers, slow, blobs);
@@ -183,7 +182,7 @@ public final class FsmetaGrpcServer implements AutoCloseable {
                 .permitKeepAliveTime(options.minKeepAliveMillis(), TimeUnit.MILLISECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(options.keepAliveMillis(), TimeUnit.MILLISECONDS)
-                .addTransportFilter(legacy).intercept(legacy).intercept(new UploadWindows())
+                .intercept(new UploadWindows())
                 .keepAliveTimeout(Watchdog.timeoutMillis() / 3, TimeUnit.MILLISECONDS)
                 .maxConnectionIdle(options.maxConnectionIdleMillis(), TimeUnit.MILLISECONDS)
                 .maxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS).addTransportFilter(counting(metrics))

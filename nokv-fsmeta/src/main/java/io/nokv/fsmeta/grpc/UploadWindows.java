@@ -6,15 +6,24 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionDecoder;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.nokv.fsmeta.grpc.wire.Rpc;
+import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * all its bytes, so that neither the delay nor the window limits it. gRPC's own tuning would enlarge the windows of all calls, outside the memory budget.
  */
 final class UploadWindows implements ServerInterceptor {
-
     /** The window of a connection with large uploads. It takes no memory, because gRPC refills it when bytes arrive, and not when they are read. */
     private static final int CONNECTION_BYTES = 64 << 20;
     /** The room in a window for the checksums and the headers of the messages. */
@@ -51,8 +59,32 @@ final class UploadWindows implements ServerInterceptor {
         }
     }
 
+    /** Returns the event loops that the server must use for its connections. */
+    static EventLoopGroup newEventLoops(int count, ThreadFactory threads) {
+        return new MultiThreadIoEventLoopGroup(count, threads, NioIoHandler.newFactory()) {
+            @Override
+            public ChannelFuture register(Channel channel) {
+                channel.pipeline().addFirst(new PrefaceObserver());
+                return super.register(channel);
+            }
+        };
+    }
+
+    /** Waits until the server writes its HTTP/2 preface, which follows the TLS handshake and precedes all streams. */
+    private static final class PrefaceObserver extends ChannelOutboundHandlerAdapter {
+        @Override
+        public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) throws Exception {
+            Http2ConnectionHandler http2 = context.pipeline().get(Http2ConnectionHandler.class);
+            super.write(context, message, promise);
+            if (http2 != null) {
+                context.pipeline().remove(this);
+                observe(http2.decoder());
+            }
+        }
+    }
+
     /** Observes the new streams of a connection. */
-    static void observe(Http2ConnectionDecoder decoder) {
+    private static void observe(Http2ConnectionDecoder decoder) {
         decoder.frameListener(new Http2FrameListenerDecorator(decoder.frameListener()) {
 
             @Override

@@ -129,9 +129,7 @@ class AccessControlTest {
     private static Map<String, String> refusals(Class<?> type, Object seen) throws ReflectiveOperationException {
         Map<String, String> out = new TreeMap<>();
         for (Method method : type.getMethods()) {
-            // The deprecated methods of release 0.2.0 do not reach the store.
-            boolean isRetired = method.isDefault() && method.isAnnotationPresent(Deprecated.class);
-            if (ABOUT_NO_MOUNT.contains(method.getName()) || isRetired) {
+            if (ABOUT_NO_MOUNT.contains(method.getName())) {
                 continue;
             }
             Object[] arguments = new Object[method.getParameterCount()];

@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.nokv.fsmeta.api.Actor;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
@@ -20,7 +19,6 @@ import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.LockResult;
 import io.nokv.fsmeta.api.Mutation;
-import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Namespace.Watch;
@@ -28,7 +26,6 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NewInode;
-import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Query;
@@ -46,7 +43,6 @@ import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -340,25 +336,5 @@ class GrantBordersTest {
             users.grant("ada", MOUNT, ROOT, Privilege.READ);
             assertEquals(Reason.NOT_PERMITTED, refusal(txn::commit));
         }
-    }
-
-    /** Runs steps as a follower does whose leader ignores the actor. */
-    private List<MutationResult> forward(List<Operation> steps) {
-        Supplier<List<MutationResult>> unchecked = () -> CallContext.PLAIN
-                .call(() -> t.namespace().transact(steps, null));
-        return CallContext.PLAIN.withActor(new Actor.Unresolved("ada"))
-                .call(() -> access.onBehalf(() -> CallContext.current().actor().checkAndForward(steps, unchecked)));
-    }
-
-    @Test
-    void aChangeForALeaderOfAnEarlierReleaseIsCheckedBeforeItIsForwarded() {
-        long session = open(ada, file);
-        t.rename(pub, "g", hid, "g");
-        t.link(secret, pub, "shared");
-        assertEquals(2, forward(List.of(mkdir(pub, "d"), mkdir(-1, "e"))).size());
-        assertEquals(name("shared"), forward(List.of(chmod(secret))).getFirst().entry().name());
-        assertEquals(Reason.NOT_FOUND, refusal(() -> forward(List.of(mkdir(hid, "d")))));
-        assertEquals(Reason.NOT_FOUND,
-                refusal(() -> forward(List.of(new Mutation.Close(MOUNT, file, session), chmod(-1)))));
     }
 }

@@ -42,6 +42,7 @@ class EveryRpcTest {
                 .map(MethodDescriptor::getBareMethodName).collect(Collectors.toCollection(TreeSet::new));
         Set<String> tested = SCENARIOS.stream().map(Scenario::rpc).collect(Collectors.toCollection(TreeSet::new));
         tested.addAll(List.of("Pipeline", "Watch")); // which carry the others, too
+        tested.add("GetCapabilities"); // It does not reach the namespace; see ReleaseCheckTest.
         assertEquals(methods, tested);
         assertEquals(methods, Rpc.ALL.stream().map(Rpc::name).collect(Collectors.toCollection(TreeSet::new)));
         assertEquals(methods.size(), Rpc.ALL.size());

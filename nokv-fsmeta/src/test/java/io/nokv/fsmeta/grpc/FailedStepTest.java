@@ -12,10 +12,8 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.grpc.wire.Rpc;
-import io.nokv.fsmeta.grpc.wire.WireErrors;
 import io.nokv.proto.fsmeta.v1.GetAttrRequest;
 import io.nokv.proto.fsmeta.v1.TransactRequest;
 import io.nokv.proto.fsmeta.v1.TransactStep;
@@ -64,13 +62,5 @@ class FailedStepTest {
             assertFalse(
                     served.pipelined(Rpc.TRANSACT, request.toBuilder().removeSteps(1).build()).getError().hasStep());
         }
-    }
-
-    @Test
-    void anEarlierServerNamesTheStepOnlyInItsMessage() {
-        String message = "step 17: no such entry";
-        assertEquals(17, WireErrors.step(WireErrors.error(Reason.NOT_FOUND, message)));
-        assertEquals(17, WireErrors.step(WireErrors.trailers(Reason.NOT_FOUND, message), message));
-        assertEquals(-1, WireErrors.step(WireErrors.error(Reason.NOT_FOUND, "no such entry")));
     }
 }

@@ -2,7 +2,6 @@ package io.nokv.fsmeta.grpc;
 
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.Attributes;
-import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.DatabaseCheck;
@@ -58,7 +57,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -121,11 +119,6 @@ public final class RecordingNamespace implements Namespace {
     @Override
     public DatabaseCheck checkDatabase(Consumer<DatabaseCheck.Finding> findings, LongConsumer progress) {
         return call("checkDatabase");
-    }
-
-    @Override
-    public Set<Capability> capabilities() {
-        return call("capabilities");
     }
 
     @Override

@@ -127,18 +127,6 @@ class ResponseLimitTest {
         assertEquals(TOO_MANY + 1, served.client(false).transact(steps("unary", TOO_MANY), null).size());
     }
 
-    /** The channel has the options of the Java client of release 0.2.0. */
-    @Test
-    void theJavaClientsOfEarlierReleasesKeepTheirLimit() throws InterruptedException {
-        channels.add(NettyChannelBuilder.forAddress("127.0.0.1", served.server.port()).usePlaintext()
-                .maxInboundMessageSize(128 << 20).maxInboundMetadataSize(16 << 10).build());
-        assertEquals(TOO_MANY + 1, transact(channels.getLast(), steps("unary", TOO_MANY)).getResultsCount());
-        RawPipeline pipeline = new RawPipeline(channels.getLast());
-        pipeline.send(PipelineRequest.newBuilder().addCalls(Rpc.TRANSACT.call(1, request(steps("pipelined", TOO_MANY))))
-                .build());
-        assertEquals(TOO_MANY + 1, pipeline.reply().getTransact().getResultsCount());
-    }
-
     @Test
     void anAssumedLimitDoesNotApplyToUnaryReads() {
         List<Operation> reads = steps("unused", TOO_MANY).subList(1, TOO_MANY + 1);

@@ -18,7 +18,6 @@ import io.nokv.fsmeta.api.BlobOwnership;
 import io.nokv.fsmeta.api.BlobPage;
 import io.nokv.fsmeta.api.BlobState;
 import io.nokv.fsmeta.api.BlobTransfers;
-import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.ChangeClaim;
 import io.nokv.fsmeta.api.ClaimedChanges;
@@ -391,7 +390,6 @@ final class RpcScenarios {
         Mount retired = new Mount(MOUNT, ROOT, 1, Mount.State.RETIRED, 1234, 5678);
         all.add(scenario(Rpc.REGISTER_MOUNT, call("registerMount", MOUNT), mount, c -> c.registerMount(MOUNT)));
         all.add(scenario(Rpc.RETIRE_MOUNT, call("retireMount", MOUNT), retired, c -> c.retireMount(MOUNT)));
-        all.add(scenario(Rpc.GET_CAPABILITIES, call("capabilities"), Set.of(Capability.PUSHES), c -> c.capabilities()));
         all.add(scenario(Rpc.GET_STORAGE_FORMAT, call("storageFormat"), new FormatStatus(7, 8),
                 c -> c.storageFormat()));
         all.add(scenario(Rpc.FINALIZE_UPGRADE, call("finalizeUpgrade", true), new FormatStatus(8, 8),

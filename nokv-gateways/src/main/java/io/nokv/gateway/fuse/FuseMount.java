@@ -6,11 +6,9 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.AsynchronousCommits;
-import io.nokv.fsmeta.client.RetryPolicy;
 import io.nokv.fsmeta.client.lease.LeasedDirectories;
 import io.nokv.gateway.GatewayMetric;
 import io.nokv.gateway.GatewayMetrics;
-import io.nokv.gateway.RetryingNamespace;
 import io.nokv.gateway.ServedSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -80,17 +78,6 @@ public final class FuseMount implements AutoCloseable {
         this.isReadOnly = isReadOnly;
         this.kernel = kernel;
         this.parts = parts;
-    }
-
-    /**
-     * Mounts a directory of a namespace without a cache of names.
-     *
-     * @deprecated pass the client and the {@link RetryPolicy#stop} of its policy
-     */
-    @Deprecated
-    public static FuseMount mount(RetryingNamespace server, String mount, long root, MountContents contents,
-            Path mountPoint) throws IOException {
-        return mount(server.namespace(), server::stopRetrying, mount, root, contents, mountPoint, Duration.ZERO);
     }
 
     /**

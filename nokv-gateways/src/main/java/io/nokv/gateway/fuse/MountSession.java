@@ -1,7 +1,6 @@
 package io.nokv.gateway.fuse;
 
 import io.nokv.base.thread.RenewalLoop;
-import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -54,15 +53,11 @@ final class MountSession implements AutoCloseable {
         String name = "fuse, process " + ProcessHandle.current().pid();
         try {
             if (root != Namespace.ROOT_INODE) {
-                if (namespace.capabilities().contains(Capability.SESSION_DIRECTORIES)) {
-                    return namespace.createSession(mount, name, 0, root);
-                }
-                warnOfRemoval(Capability.SESSION_DIRECTORIES.requirement());
+                return namespace.createSession(mount, name, 0, root);
             }
         } catch (NamespaceException e) {
-            // Another node runs an earlier release, or the directory is gone.
-            if (e.reason() != Reason.INVALID_ARGUMENT && e.reason() != Reason.UNSUPPORTED
-                    && e.reason() != Reason.NOT_FOUND) {
+            // The directory may be gone.
+            if (e.reason() != Reason.NOT_FOUND) {
                 throw e;
             }
             warnOfRemoval(String.valueOf(e.getMessage()));

@@ -1,8 +1,6 @@
 package io.nokv.gateway.s3;
 
-import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.Change;
-import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
@@ -44,7 +42,7 @@ final class Deletions {
         EntryPath path = name.path(bucket);
         try {
             List<XattrName> metadata = name.isFolder() ? metadataOfFolder(path) : List.of();
-            objects.transact(bucket, name, conditions, (steps, _) -> {
+            objects.transact(bucket, name, conditions, steps -> {
                 // A recursive delete sends the key of each empty directory. It may remove a marker with its metadata, but no protection.
                 metadata.forEach(xattr -> steps
                         .add(Change.of(new Mutation.RemoveXattr(mount, 0, xattr)).at(path).allowingFailure()));
@@ -54,9 +52,8 @@ final class Deletions {
                 steps.addAll(removalsOfParents(List.of(name)));
             });
         } catch (NamespaceException e) {
-            // The directory is not implied, or the server cannot check that.
-            if (name.isFolder() && (e.reason() == Reason.CONDITION_FAILED
-                    || EarlierReleases.lacks(objects.namespace, Capability.IMPLIED_DIRECTORIES, e))) {
+            // The directory is not implied.
+            if (name.isFolder() && e.reason() == Reason.CONDITION_FAILED) {
                 return;
             }
             if (meansAbsent(e.reason())) {

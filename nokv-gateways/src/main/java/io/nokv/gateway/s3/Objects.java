@@ -1,17 +1,14 @@
 package io.nokv.gateway.s3;
 
 import io.nokv.base.codec.Bytes;
-import io.nokv.content.FileOverwrite;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
-import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Condition;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.DryRun;
-import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
@@ -39,7 +36,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Buckets and objects as directories and files of one mount. Every change is one transaction. Thread-safe for the gateway's own user; any other user gets an instance for each request. */
@@ -360,13 +357,13 @@ final class Objects {
         ObjectKey name = ObjectKey.of(key);
         boolean expectsParents = confined == null;
         try {
-            MutationResult last = transact(bucket, name, conditions, (steps, overwrite) -> {
+            MutationResult last = transact(bucket, name, conditions, steps -> {
                 steps.addAll(first);
                 Change creation = creation(steps, bucket, name, created);
                 if (name.isFolder()) {
                     steps.add(creation.allowingFailure());
                 } else {
-                    overwrite.addCreation(steps, creation);
+                    steps.add(creation.replacing());
                     long file = Mutation.resultOf(steps.size() - 1);
                     steps.addAll(MountContents.replace(mount, file, data.content()));
                     addXattrs(steps, file, described);
@@ -455,8 +452,7 @@ final class Objects {
                     new Query.Require(mount, Condition.absent().of(EntryPath.ofInode(directory.parent())))), null);
             return true;
         } catch (NamespaceException e) {
-            if (e.reason() != Reason.CONDITION_FAILED
-                    && !EarlierReleases.lacks(namespace, Capability.IMPLIED_DIRECTORIES, e)) {
+            if (e.reason() != Reason.CONDITION_FAILED) {
                 throw e;
             }
             return e.step() > 0; // The second step always fails, and so rolls the first back.
@@ -468,16 +464,13 @@ final class Objects {
      * version of that read, or still has no entry. Returns the result of the last step.
      */
     MutationResult transact(String bucket, ObjectKey key, Preconditions conditions,
-            BiConsumer<List<Operation>, FileOverwrite> change) {
-        EntryPath path = key.path(bucket);
+            Consumer<List<Operation>> change) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             List<Operation> steps = evaluate(bucket, key, conditions);
-            FileOverwrite overwrite = new FileOverwrite(namespace, mount, path);
+            List<Operation> all = new ArrayList<>(steps);
             try {
-                return overwrite.commit(all -> {
-                    all.addAll(steps);
-                    change.accept(all, overwrite);
-                });
+                change.accept(all);
+                return namespace.transact(all, null).getLast();
             } catch (NamespaceException e) {
                 if (e.reason() != Reason.CONDITION_FAILED || steps.isEmpty() || e.step() >= steps.size()) {
                     throw e;

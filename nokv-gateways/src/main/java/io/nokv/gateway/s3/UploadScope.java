@@ -6,7 +6,6 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.WriteLimitSearch;
 import io.nokv.fsmeta.api.WriteLimits;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
@@ -37,14 +36,7 @@ record UploadScope(long bucket, List<Long> quotas) {
     static WriteLimits limits(Objects gateway, Objects user, Request request) {
         EntryPath path = ObjectKey.of(request.key()).path(request.bucket());
         try {
-            try {
-                return user.namespace.writeLimits(user.mount, path);
-            } catch (NamespaceException e) {
-                if (e.reason() != Reason.UNSUPPORTED) {
-                    throw e;
-                }
-                return WriteLimitSearch.find(gateway.namespace, user.namespace, user.mount, path);
-            }
+            return user.namespace.writeLimits(user.mount, path);
         } catch (NamespaceException e) {
             throw user.translatePut(e, request.bucket(), request.key());
         }

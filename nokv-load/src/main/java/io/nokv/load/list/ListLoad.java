@@ -227,7 +227,6 @@ public final class ListLoad {
         if (options.sync()) {
             return TargetDirectory.existing(namespace, mount, path, options.dryRun());
         }
-        ScanRecord.requireSupport(namespace);
         TargetDirectory target = TargetDirectory.fresh(namespace, mount, path, "load " + list.fingerprint(),
                 options.dryRun());
         if (target.isResumed()) {

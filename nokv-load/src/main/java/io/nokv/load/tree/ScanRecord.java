@@ -3,9 +3,7 @@ package io.nokv.load.tree;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import io.nokv.base.format.StorageFormat;
 import io.nokv.fsmeta.api.Attributes;
-import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.KeptAttributes;
@@ -43,8 +41,6 @@ public final class ScanRecord {
             new Settings("", Import.Kind.LOAD, LoadOptions.DEFAULTS.withMirror(true), false, _ -> {}));
     /** The identity of a source without a top directory. */
     public static final Sources.Identity NO_TOP = new Sources.Identity(0, 0);
-    /** The first storage format that records scans. A server of release 0.8.0 can run in an earlier one. */
-    private static final int FIRST_FORMAT = 8;
 
     /**
      * The description of a scan.
@@ -85,21 +81,6 @@ public final class ScanRecord {
     public static String addressOf(byte[] directory) {
         return "file://"
                 + NameEscapes.escape(BytePaths.bytes((BytePaths.of(directory) + "/").replaceAll("/(\\.?/)+", "/")));
-    }
-
-    /** Throws UNSUPPORTED if the database cannot record scans. Call it before the first change. */
-    public static void requireSupport(Namespace namespace) {
-        if (!namespace.capabilities().contains(Capability.RECORDED_SCANS)) {
-            throw new NamespaceException(Reason.UNSUPPORTED,
-                    Capability.RECORDED_SCANS.requirement()
-                            + "; upgrade the server, or use the command of its release");
-        }
-        int active = namespace.storageFormat().active();
-        if (active < FIRST_FORMAT) {
-            throw new NamespaceException(Reason.UNSUPPORTED, "recording a scan requires storage format " + FIRST_FORMAT
-                    + ", but the database has format " + active + "; run nokv upgrade, or use the command of release "
-                    + StorageFormat.releaseOf(FIRST_FORMAT));
-        }
     }
 
     /** Returns the name of this machine. */

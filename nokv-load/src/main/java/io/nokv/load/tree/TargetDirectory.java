@@ -86,7 +86,6 @@ public final class TargetDirectory {
     /** Returns the directory as above. New parents get the permissions of the source's parents. */
     public static TargetDirectory existing(Namespace namespace, String mount, byte[] path, boolean dryRun,
             Parents parents) {
-        ScanRecord.requireSupport(namespace);
         TargetDirectory target = new TargetDirectory(namespace, mount, path, dryRun);
         target.inode = target.makeDirectories(target.names, parents);
         return target;

@@ -45,8 +45,8 @@ public final class OwnedReport {
         try {
             listing.get().forEach(owned -> add.accept(owned.kind(), owned.describe()));
         } catch (NamespaceException e) {
-            // Only a superuser can list the objects, and only since release 0.6.0. A snapshot of an early release may lack the users.
-            if (e.reason() != Reason.NOT_PERMITTED && e.reason() != Reason.UNSUPPORTED
+            // Only a superuser can list the objects. A snapshot of an early release may lack the users.
+            if (e.reason() != Reason.NOT_PERMITTED
                     && e.reason() != Reason.VERSION_TOO_OLD) {
                 throw e;
             }

@@ -98,7 +98,7 @@ public final class PortDiscovery {
         } catch (StatusRuntimeException e) {
             if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
                 throw new CommandFailure(ExitCode.USAGE,
-                        "the server at " + at + " does not announce its ports, which needs release 0.7.0" + remedy);
+                        "the server at " + at + " does not announce its ports" + remedy);
             }
             throw e;
         } finally {

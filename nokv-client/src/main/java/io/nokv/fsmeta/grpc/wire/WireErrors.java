@@ -7,7 +7,6 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.protobuf.StatusProto;
-import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.MutationResult.Refusal;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -133,13 +132,13 @@ public final class WireErrors {
 
     /** Returns the index of the failed step, or -1. */
     public static int step(PipelineError error) {
-        return error.hasStep() ? error.getStep() : EarlierReleases.failedStep(error.getMessage());
+        return error.hasStep() ? error.getStep() : -1;
     }
 
-    /** Returns the index of the step at which the call with these trailers and this message failed, or -1. */
-    public static int step(Metadata trailers, String message) {
+    /** Returns the index of the step at which the call with these trailers failed, or -1. */
+    public static int step(Metadata trailers) {
         String step = trailers.get(STEP);
-        return step != null && step.matches("\\d{1,9}") ? Integer.parseInt(step) : EarlierReleases.failedStep(message);
+        return step != null && step.matches("\\d{1,9}") ? Integer.parseInt(step) : -1;
     }
 
     /** {@link #refusal(PipelineError)} to throw. */

@@ -31,11 +31,10 @@ import java.util.TreeMap;
 
 /** The rows of the directories that follow a source. Thread-safe. */
 public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Clock clock, ViewTable.Gate reading,
-        ViewTable.Gate changing) implements Sources {
+        ViewTable.Gate changing) {
     /** A report without news is stored at most this often, so that a follower can ask for requests much more often. */
     private static final long RENEW_MILLIS = 1_000;
 
-    @Override
     public List<Source> list(String mount, long version) {
         return reading.pass(() -> {
             NamespaceReads reads = mounts.reads(version == 0 ? runner.latest() : runner.viewAt(version), mount);
@@ -45,7 +44,6 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
         });
     }
 
-    @Override
     public List<List<Sources.Match>> find(String mount, long directory, List<Sources.Identity> identities) {
         if (identities.size() > Namespace.MAX_PAGE) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
@@ -79,7 +77,6 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
         return reads.directory(directory) != null && reads.ancestors().rootOf(directory) == Namespace.ROOT_INODE;
     }
 
-    @Override
     public Source change(String mount, long directory, SourceChange change) {
         return changing.pass(
                 () -> attempts.runContended(txn -> change(txn, mounts.reads(txn, mount), directory, change)).value());

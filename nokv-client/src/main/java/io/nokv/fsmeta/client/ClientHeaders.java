@@ -7,13 +7,17 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ForwardingClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.nokv.base.format.ProductRelease;
 import io.nokv.fsmeta.grpc.wire.WireResponseLimit;
 
-/** The interceptor that declares the client's response limit on every call that does not carry its own. */
-final class ResponseLimitHeader implements ClientInterceptor {
+/** The interceptor that states the client's release, and its response limit on every call that does not carry its own. */
+final class ClientHeaders implements ClientInterceptor {
+    private static final Metadata.Key<String> RELEASE = Metadata.Key.of(ProductRelease.HEADER,
+            Metadata.ASCII_STRING_MARSHALLER);
+
     private final String maxBytes;
 
-    ResponseLimitHeader(int maxBytes) {
+    ClientHeaders(int maxBytes) {
         this.maxBytes = Integer.toString(maxBytes);
     }
 
@@ -25,6 +29,7 @@ final class ResponseLimitHeader implements ClientInterceptor {
                 if (!headers.containsKey(WireResponseLimit.HEADER)) {
                     headers.put(WireResponseLimit.HEADER, maxBytes);
                 }
+                headers.put(RELEASE, ProductRelease.CURRENT);
                 super.start(listener, headers);
             }
         };
