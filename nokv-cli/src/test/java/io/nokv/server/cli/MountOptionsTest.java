@@ -3,7 +3,13 @@ package io.nokv.server.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.fsmeta.access.AccessControl;
+import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.NewInode;
 import io.nokv.server.database.DataDirectoryRecipe;
+import io.nokv.server.database.Database;
+import io.nokv.server.database.DatabaseOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,6 +57,7 @@ final class MountOptionsTest {
     void anExistingMountGetsThemOnlyOnRequest() throws IOException {
         UserShell project = home.cd("p");
         project.ok("mount register old --data nokv-data");
+        project.ok("mount set-storage old --serve-blobs=false --posix-defaults=false --private-files=false");
         project.ok("init --convert");
         project.ok("mount register new");
         assertEquals(ALL, options(project, "new"));
@@ -77,6 +84,25 @@ final class MountOptionsTest {
         assertTrue(Files.readString(project.file("nokv.json")).contains("\"blobs\" : true"));
         assertEquals(List.of(), options(project, "default"));
         project.ok("mount set-storage default --serve-blobs");
+    }
+
+    @Test
+    void anUpgradeGivesExistingMountsOnlyPrivateFilesAndNewMountsAllOptions() throws IOException {
+        DataDirectoryRecipe.unpack("nokv-7", home.cd("nokv-data").directory());
+        home.ok("mount register new");
+        assertEquals(ALL, options(home, "new"));
+        assertEquals("4096", home.with("NOKV_MOUNT", "new").status("inline bytes"));
+        try (Database database = Database.open(home.file("nokv-data"), DatabaseOptions.defaults())) {
+            database.namespace().users().create("ada", null, true);
+            new AccessControl(database.namespace(), false).as("ada")
+                    .apply(Change.create("default", EntryPath.of("/key"), NewInode.file(0600)), null);
+        }
+        String lost = "default:/key becomes private to ada\n";
+        assertTrue(home.ok("upgrade --check").out().startsWith(lost));
+        assertEquals(List.of(), options(home, "default"));
+        assertTrue(home.ok("upgrade").out().startsWith(lost + "finalized"));
+        assertEquals(List.of("private_files"), options(home, "default"));
+        assertEquals("no entry becomes private\n", home.ok("upgrade --check").out());
     }
 
     @Test

@@ -31,7 +31,6 @@ class ProjectTest {
     void everyMountOfAProjectHasItsSettings() throws IOException {
         assertContains("git clean -x", home.ok("init p").err());
         UserShell below = home.cd("p/a/b");
-        assertEquals("on", below.status("postgres mode"));
         assertEquals("the project in " + home.file("p"), below.status("selected by"));
         assertEquals("not running", below.status("server"));
         home.ok("mount register other --data p/nokv-data");
@@ -63,9 +62,9 @@ class ProjectTest {
         UserShell below = home.cd("p/old");
         below.ok("mount register m --data nokv-data");
         assertEquals("nokv-data in the working directory", below.status("selected by"));
-        assertEquals("off", below.status("postgres mode"));
-        assertEquals("on", below.cd("deeper").status("postgres mode"));
-        assertEquals("off", home.cd("p").with("NOKV_DATA", "old/nokv-data").status("postgres mode"));
+        assertContains("/p/old/nokv-data-blobs/", below.status("blob store"));
+        assertContains("/p/nokv-data-blobs/", below.cd("deeper").status("blob store"));
+        assertContains("/p/old/nokv-data-blobs/", home.cd("p").with("NOKV_DATA", "old/nokv-data").status("blob store"));
         UserShell misdirected = below.with("NOKV_URL", "no URL");
         misdirected.fails(2, "invalid URL in NOKV_URL", "mount list");
         misdirected.ok("mount list --data nokv-data");
@@ -89,11 +88,11 @@ class ProjectTest {
         UserShell old = home.cd("old");
         DataDirectoryRecipe.unpack("nokv-6", Files.createDirectory(old.file("nokv-data")));
         assertContains("Mount second stores new files of up to 4096 bytes", old.run("init").expect(1).out());
-        assertEquals("off", old.status("postgres mode"));
+        assertEquals("none", old.status("blob store"));
         assertEquals("nokv 6\n", Files.readString(old.file("nokv-data/nokv.format")));
         assertFalse(Files.exists(old.file("nokv.json")) || Project.isMarked(old.directory()));
         old.ok("init --convert");
-        assertEquals("on", old.cd("below").status("postgres mode"));
+        assertContains("/old/nokv-data-blobs/", old.cd("below").status("blob store"));
         assertEquals("4096", old.status("inline bytes"));
         assertEquals("4096", old.sql("SELECT size FROM files WHERE path = '/run/weights'"));
     }
@@ -106,17 +105,16 @@ class ProjectTest {
             home.cd("p/a").fails(1, "the project has no database", command);
         }
         home.ok("init p");
-        assertEquals("on", home.cd("p/a").status("postgres mode"));
+        assertEquals("4096", home.cd("p/a").status("inline bytes"));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"sql -e VALUES(1)", "mount register m", "postgres-mode --enable", "import ./in",
+    @ValueSource(strings = {"sql -e VALUES(1)", "mount register m", "import ./in",
             "push ./in /d --label v1"})
     void aCommandReportsTheDatabaseThatItCreates(String command) throws IOException {
         Files.writeString(home.cd("in").file("f"), "text");
         String errors = home.ok(command).err();
         assertContains("creating a new database in " + home.file("nokv-data"), errors);
-        assertContains("nokv init", errors);
         assertEquals("", home.ok("sql -e VALUES(1)").err());
     }
 

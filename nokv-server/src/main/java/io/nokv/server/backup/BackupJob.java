@@ -47,17 +47,17 @@ public final class BackupJob {
      * @param holdMillis the lifetime of the hold; 0 for none
      * @param blobs the credentials for blob stores in buckets; null to omit the blobs
      * @param keepsHold whether a self-contained backup keeps its hold, because the user has chosen the lifetime
-     * @param warnsOfOmission whether to warn if the backup omits blobs that the server stores
+     * @param needsServerBlobs whether the blobs are included only if the database has {@link ServerBlobs}
      */
     public record Options(String destination, Retention retention, long holdMillis, @Nullable S3Settings blobs,
-            boolean keepsHold, boolean warnsOfOmission) {
+            boolean keepsHold, boolean needsServerBlobs) {
 
         public Options(String destination, Retention retention, long holdMillis) {
             this(destination, retention, holdMillis, null, false, false);
         }
 
         public Options withBlobs(@Nullable S3Settings credentials) {
-            return new Options(destination, retention, holdMillis, credentials, keepsHold, warnsOfOmission);
+            return new Options(destination, retention, holdMillis, credentials, keepsHold, needsServerBlobs);
         }
 
         /** Creates the settings of a manual backup, which keeps the newest {@code keep} backups, or all if that is 0. */
@@ -85,6 +85,7 @@ public final class BackupJob {
     private final List<String> warnings = new ArrayList<>();
     /** Whether the list of the backup may have been written. */
     private boolean mayBeComplete;
+    private boolean hasFoundBlobs;
     private NewBlobs newBlobs = new NewBlobs(0, 0);
 
     private BackupJob(Namespace namespace, BackupDirectory backups, Options options) {
@@ -137,6 +138,13 @@ public final class BackupJob {
         return UUID.randomUUID().toString().substring(0, 8);
     }
 
+    /** Checks again until it has found blobs, because a client can write the first one while the backup begins. */
+    private boolean includesBlobs() {
+        hasFoundBlobs = hasFoundBlobs
+                || (options.blobs != null && (!options.needsServerBlobs || ServerBlobs.exist(namespace)));
+        return hasFoundBlobs;
+    }
+
     private Result run(Clock clock, LongConsumer fetched) {
         String holdId = options.holdMillis == 0 ? "" : beginHold();
         BackupDirectory.Added added = copyOrDropHold(holdId, clock, fetched);
@@ -146,9 +154,6 @@ public final class BackupJob {
             namespace.contents().dropHold(holdId);
         } else if (!holdId.isEmpty()) {
             hold = namespace.contents().finishHold(holdId, backup.name(), backup.version());
-        }
-        if (options.warnsOfOmission && options.blobs == null) {
-            warnings.addAll(OmittedBlobs.warning(namespace).stream().toList());
         }
         List<String> shared = hold == null ? List.of() : mountsWithSharedBlobs();
         shared.stream().filter(_ -> !backup.includesBlobs()).forEach(
@@ -191,7 +196,7 @@ public final class BackupJob {
         try {
             reconcileHolds();
             String id = locationId + (options.retention.isScheduled() ? SCHEDULED : "-") + randomHex() + randomHex()
-                    + (options.blobs == null || options.keepsHold ? "" : UNTIL_COPIED);
+                    + (!includesBlobs() || options.keepsHold ? "" : UNTIL_COPIED);
             return namespace.contents().beginHold(id, shortened(options.destination), options.holdMillis).id();
         } catch (NamespaceException e) {
             if (!CANNOT_HOLD.contains(e.reason())) {
@@ -235,7 +240,7 @@ public final class BackupJob {
 
     /** Also accepts the holds that the schedule of release 0.8.0 has kept for its backups with blobs. */
     private boolean mayEndWithCopy(BackupHold hold) {
-        return endsWithCopy(hold.id()) || (isScheduled(hold) && options.retention.isScheduled() && options.blobs != null
+        return endsWithCopy(hold.id()) || (isScheduled(hold) && options.retention.isScheduled() && includesBlobs()
                 && !options.keepsHold);
     }
 
@@ -327,7 +332,7 @@ public final class BackupJob {
             private boolean isSelfContained;
             @Override
             public List<IncludedBlobs> includeBlobs(Backup draft) {
-                if (options.blobs == null) {
+                if (options.blobs == null || !includesBlobs()) {
                     return List.of();
                 }
                 BlobBackup blobs = new BlobBackup(namespace, backups, options.blobs, fetched,

@@ -211,7 +211,7 @@ public final class BackupSchedule implements AutoCloseable {
 
     /** Keeps the previous result if the destination cannot be read. The next backup reports that. */
     private void readSelfContained(boolean hasTiers, long latestPlausible) {
-        if (config.blobs()) {
+        if (config.blobs() == null ? ServerBlobs.exist(namespace) : config.blobs()) {
             View latest = database.store().latest();
             String own = BackupCatalog.databaseOf(latest);
             long restoreId = Restores.last(latest).seriesId();
@@ -283,8 +283,8 @@ public final class BackupSchedule implements AutoCloseable {
             }
             result = BackupJob.run(namespace, backups.trustingParts(),
                     new BackupJob.Options(location.canonical(), Retention.of(config), config.effectiveHoldMillis(),
-                            config.blobs() ? config.s3() : null, config.holdMillis() != 0,
-                            config.omitsBlobsByDefault()),
+                            Boolean.FALSE.equals(config.blobs()) ? null : config.s3(), config.holdMillis() != 0,
+                            config.blobs() == null),
                     clock, progress());
             expired = config.holdMillis() == 0
                     ? Optional.empty()

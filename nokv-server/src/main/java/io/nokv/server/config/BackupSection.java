@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param verifyIntervalMillis The time between two verifications. Each reads all backups with their new blobs and a thirtieth of the older ones, and sends one request per held blob.
  * @param caBundle A PEM file with private certificate authorities of the S3 service.
  * @param requesterPays Whether to accept the charges of a bucket with Requester Pays.
- * @param blobs Whether backups include the blobs. It is also the default of {@code nokv backup}. Unless it is set, backups warn of omitted blobs that the server stores.
+ * @param blobs Whether backups include the blobs. It is also the default of {@code nokv backup}. {@code null} means that they do if the server stores any blobs.
  */
 public record BackupSection(String destination, Long intervalMillis, Integer keep, Long holdMillis, Long rateBytes,
         String endpoint, String region, String credentialsFile, String profile, Integer hourly, Integer daily,
@@ -112,17 +112,6 @@ public record BackupSection(String destination, Long intervalMillis, Integer kee
         } catch (InputException e) {
             throw ConfigException.ofField("backup.destination", "must have the form s3://BUCKET/PREFIX");
         }
-    }
-
-    /** Returns false if the field is not set. */
-    @Override
-    public Boolean blobs() {
-        return Boolean.TRUE.equals(blobs);
-    }
-
-    /** Returns whether backups omit the blobs although nobody has chosen that. */
-    public boolean omitsBlobsByDefault() {
-        return blobs == null;
     }
 
     public boolean isOn() {

@@ -14,7 +14,6 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.content.BlobOwners;
-import io.nokv.server.backup.OmittedBlobs;
 import io.nokv.server.doctor.AclReport;
 import io.nokv.server.doctor.HistoryReport;
 import io.nokv.server.doctor.PipelineCheck;
@@ -294,7 +293,6 @@ public final class Console implements Pages, AutoCloseable {
                         visitor.known().holds().get(), host.store()));
             case "acls" -> json(acls(request, visitor));
             case "unconfirmed" -> json(unconfirmed(visitor));
-            case "omitted-blobs" -> json(omittedBlobs(visitor));
             case "source-problems" -> json(sourceProblems(visitor));
             case "history-kept" -> json(historyKept(visitor));
             case "format" -> json(visitor.namespace().storageFormat());
@@ -328,14 +326,6 @@ public final class Console implements Pages, AutoCloseable {
                     "restored mounts are listed only for a superuser, by a server that serves clients");
         }
         return BlobOwners.unconfirmed(data.store().get().latest());
-    }
-
-    /** Returns the mounts whose bytes this server stores, and its backups omit by default, for {@code nokv doctor}. */
-    private List<String> omittedBlobs(Visitor visitor) {
-        if (!visitor.administrates()) {
-            throw new NamespaceException(Reason.NOT_PERMITTED, "omitted blobs are listed only for a superuser");
-        }
-        return host.config().backup().omitsBlobsByDefault() ? OmittedBlobs.mounts(visitor.namespace()) : List.of();
     }
 
     /** Returns the snapshots and the setting that keep all later versions, for {@code nokv doctor}. */

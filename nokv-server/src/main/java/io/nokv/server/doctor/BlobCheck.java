@@ -1,15 +1,9 @@
 package io.nokv.server.doctor;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.nokv.server.backup.OmittedBlobs;
 import io.nokv.server.config.BackupSection;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.database.BlobDirectories;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The checks for mounts that release no blobs, and for backups that lose or omit theirs. */
 final class BlobCheck {
@@ -31,35 +25,6 @@ final class BlobCheck {
             return List.of(Finding.warning(CHECK, "cannot check the ownership of blobs: " + e.getMessage(),
                     "correct the other findings, and run this command again"));
         }
-    }
-
-    /** Warns of the blobs that a running server stores, and that its backups omit. Without the server's response, it checks the configuration. */
-    static List<Finding> omitted(Doctor.Server server, NokvConfig config, Path data) {
-        try {
-            Doctor.Answer answer = server.get("/console/api/omitted-blobs");
-            if (answer.status() == 200) {
-                return Stream.of(new JsonMapper().readValue(answer.body(), String[].class))
-                        .map(mount -> omission("of mount " + mount)).toList();
-            }
-        } catch (IOException _) {
-            // The other checks report an unreachable server.
-        }
-        return omitted(config, data);
-    }
-
-    /** Warns of the blobs beside a data directory that its backups omit. */
-    static List<Finding> omitted(NokvConfig config, Path data) {
-        Path blobs = data.getFileName() == null ? null : BlobDirectories.beside(data);
-        return config.backup().omitsBlobsByDefault() && blobs != null && Files.isDirectory(blobs)
-                ? List.of(omission("in " + blobs))
-                : List.of();
-    }
-
-    private static Finding omission(String blobs) {
-        return Finding.warning(CHECK,
-                "backups omit the blobs " + blobs
-                        + ", so they cannot restore the bytes of files after the loss of a disk",
-                OmittedBlobs.REMEDY);
     }
 
     static List<Finding> holds(BackupSection schedule) {

@@ -68,12 +68,10 @@ public final class Doctor {
             found.addAll(PipelineCheck.messages(running));
             found.addAll(AclCheck.check(running));
             found.addAll(BlobCheck.check(running));
-            found.addAll(BlobCheck.omitted(running, config, directory));
             found.addAll(HistoryReport.check(running));
         } else {
             found.add(Finding.ok("server", "no server is running on this data directory"));
             found.addAll(AclCheck.check(directory, config));
-            found.addAll(BlobCheck.omitted(config, directory));
         }
         found.addAll(isNamed ? List.of(FormatCheck.check(server.apply(config))) : FormatCheck.check(directory, config));
         if (checksStore && config.store().isElsewhere()) {
@@ -93,7 +91,6 @@ public final class Doctor {
         List<Finding> found = new ArrayList<>(MachineCheck.check(config));
         found.addAll(DiskCheck.check(directory, false));
         found.addAll(BlobCheck.holds(config.backup()));
-        found.addAll(BlobCheck.omitted(config, directory));
         if (config.tls().isOn()) {
             found.add(NetworkCheck.certificate(config.tls(), Instant.now()));
         }

@@ -185,13 +185,11 @@ final class ScheduledRetentionTest {
     @Test
     void selfContainedBackupsCountAsHeldWithoutAHold() throws IOException {
         addBlob("f");
-        BackupSchedule omitting = schedule();
-        omitting.poll();
-        assertTrue(omitting.status().lastAttempt().warnings().toString().contains("contains no blobs"));
+        schedule("blobs", "false").poll();
         pollAfter(schedule("blobs", "true", "holdMillis", "3d", "keep", "2"), HOUR);
         assertEquals(List.of("0101T00", "0101T01"), held(), "an explicit lifetime stays");
 
-        BackupSchedule schedule = schedule("blobs", "true", "daily", "2", "keep", "2");
+        BackupSchedule schedule = schedule("daily", "2", "keep", "2");
         pollAfter(schedule, HOUR);
         assertEquals(List.of(), database.namespace().contents().holds());
         assertEquals(List.of("0101T01", "0101T02"), stored());

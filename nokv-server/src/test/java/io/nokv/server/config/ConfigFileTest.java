@@ -251,6 +251,6 @@ class ConfigFileTest {
     @Test
     void thePackagedServerBacksUpTheBlobsThatItStores() {
         Path file = SourceTree.resolve("build-tools/package/nokv.json");
-        assertTrue(ConfigFile.find(file, file.getParent()).backup().blobs());
+        assertEquals(true, ConfigFile.find(file, file.getParent()).backup().blobs());
     }
 }

@@ -5,6 +5,8 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.error.WarningCode;
 import io.nokv.base.format.StorageFormat;
 import io.nokv.base.system.SystemClock;
+import io.nokv.content.s3.S3Settings;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.server.backup.Backup;
@@ -17,6 +19,7 @@ import io.nokv.server.backup.Pace;
 import io.nokv.server.backup.Pruning;
 import io.nokv.server.backup.RestorePoint;
 import io.nokv.server.backup.Retention;
+import io.nokv.server.backup.ServerBlobs;
 import io.nokv.server.backup.Verification;
 import io.nokv.server.cli.support.ByteSize;
 import io.nokv.server.cli.support.CommandFailure;
@@ -43,6 +46,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -77,7 +81,7 @@ public final class BackupCommand implements Callable<Integer> {
     private Long holdFor;
 
     @Option(names = "--blobs", description = "Includes the blobs, and copies those that the destination lacks. It needs direct access to the blob stores. Exits with 1 if some "
-            + "are missing or damaged there. Default: \"backup.blobs\" of the configuration, which is on in new projects.")
+            + "are missing or damaged there. Default: \"backup.blobs\" of the configuration, or else on if the server stores any blobs.")
     private boolean withBlobs;
 
     @Option(names = "--no-blobs", description = "Omits the blobs. With --verify, it does not contact the blob stores.")
@@ -132,7 +136,7 @@ public final class BackupCommand implements Callable<Integer> {
         if (database != null && (!prune || keep == null)) {
             throw new CommandFailure(ExitCode.USAGE, "--database requires --prune and --keep");
         }
-        if (!verify && (list || prune || !includesBlobs())) {
+        if (!verify && (list || prune || !Boolean.TRUE.equals(choiceOfBlobs()))) {
             s3.requireBucketIfGiven(directory);
         }
         try (S3Arguments _ = s3) {
@@ -170,8 +174,22 @@ public final class BackupCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private boolean includesBlobs() {
-        return withBlobs || (!withoutBlobs && where.config().backup().blobs());
+    /** Returns whether the user has chosen to include the blobs, or null if there is no choice. */
+    private @Nullable Boolean choiceOfBlobs() {
+        return withBlobs || withoutBlobs ? Boolean.valueOf(withBlobs) : where.config().backup().blobs();
+    }
+
+    /** Returns the credentials for the blob stores, or null if the backup omits the blobs. */
+    private @Nullable S3Settings blobAccess(BackupLocation location, Namespace namespace) {
+        Boolean choice = choiceOfBlobs();
+        if (choice == null ? location.isArchive() && !ServerBlobs.exist(namespace) : !choice) {
+            return null;
+        }
+        if (location.isArchive()) {
+            requirePrivate(Path.of(directory));
+            requireUnshared(Path.of(directory));
+        }
+        return s3.settings();
     }
 
     /** A new tar file is private, like all new files in a backup directory. */
@@ -199,10 +217,6 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     private int add(BackupLocation location) {
-        if (includesBlobs() && location.isArchive()) {
-            requirePrivate(Path.of(directory));
-            requireUnshared(Path.of(directory));
-        }
         if (keep != null && location.isArchive()) {
             throw new CommandFailure(ExitCode.USAGE,
                     "--keep requires a directory, because backups cannot be deleted from a tar file; "
@@ -214,16 +228,17 @@ public final class BackupCommand implements Callable<Integer> {
         boolean isNode = isLocal && DataDirectory.kindOf(where.dataDirectory()) == DataDirectory.Kind.NODE;
         boolean canHold = !isNode && !(isLocal && DataDirectory.formatOf(where.dataDirectory()) < StorageFormat.OLDEST);
         long holdMillis = holdFor == null ? BackupJob.DEFAULT_HOLD_MILLIS : holdFor;
-        boolean warnsOfOmission = !withoutBlobs && where.config().backup().omitsBlobsByDefault();
-        try (OpenNamespace open = where.openToInspect();
-                BackupDirectory backups = location.openOrCreate(() -> s3.connection(terminal), new SystemClock())) {
-            BackupJob.Result result = BackupJob.run(open.namespace(), backups,
-                    new BackupJob.Options(location.canonical(), Retention.manual(keep == null ? 0 : keep),
-                            canHold ? holdMillis : 0, includesBlobs() ? s3.settings() : null, holdFor != null,
-                            warnsOfOmission),
-                    new SystemClock(), new Pace(rate)::took);
+        try (OpenNamespace open = where.openToInspect()) {
+            BackupJob.Options options = new BackupJob.Options(location.canonical(),
+                    Retention.manual(keep == null ? 0 : keep), canHold ? holdMillis : 0,
+                    blobAccess(location, open.namespace()), holdFor != null, choiceOfBlobs() == null);
+            BackupJob.Result result;
+            try (BackupDirectory backups = location.openOrCreate(() -> s3.connection(terminal), new SystemClock())) {
+                result = BackupJob.run(open.namespace(), backups, options, new SystemClock(), new Pace(rate)::took);
+            }
+            boolean hasBlobs = Boolean.TRUE.equals(choiceOfBlobs()) || result.added().backup().includesBlobs();
             print(result);
-            if (!canHold && holdMillis != 0 && !includesBlobs()) {
+            if (!canHold && holdMillis != 0 && !hasBlobs) {
                 terminal.warn(WarningCode.BACKUP_PROTECTION, isNode
                         ? "a backup of a stopped node holds no blobs, so the bytes of its "
                                 + "files can be deleted by the cluster; back up a running node instead"
@@ -232,7 +247,7 @@ public final class BackupCommand implements Callable<Integer> {
             }
             result.warnings().forEach(text -> terminal.warn(WarningCode.BACKUP_PROTECTION, text));
             Path blobs = BlobDirectories.beside(where.dataDirectory());
-            if (!includesBlobs() && !warnsOfOmission && where.choice().project() != null && where.choice().url() == null
+            if (Boolean.FALSE.equals(choiceOfBlobs()) && where.choice().project() != null && where.choice().url() == null
                     && Files.isDirectory(blobs)) {
                 terminal.err().println(
                         "note: this backup contains no blobs; to keep the bytes of the files, add --blobs or also copy "

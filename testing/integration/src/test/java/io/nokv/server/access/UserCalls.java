@@ -236,7 +236,7 @@ final class UserCalls {
     static final List<String> CONSOLE_API = List.of("statements", "plan", "cancel", "overview", "hot", "past", "nodes",
             "space", "files", "mounts", "browse", "entry", "diff", "trash", "sessions", "sql", "interrupt", "acls",
             "unconfirmed", "source-problems", "backups", "restore", "versions", "snapshots", "consumers", "format",
-            "sizes", "content", "sources", "coverage", "omitted-blobs", "pages", "treemap", "trees");
+            "sizes", "content", "sources", "coverage", "pages", "treemap", "trees");
 
     private static final Pattern PARAMETER = Pattern.compile("(?<=[ (]):(\\w+)");
 

@@ -25,11 +25,9 @@ import io.nokv.server.config.ConfigLayers;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
-import io.nokv.server.project.Project;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Directories;
-import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Jvm;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -416,19 +414,23 @@ final class IncludedBlobsTest {
     }
 
     @Test
-    void omittedBlobsCauseWarningsUnlessThatIsExplicit() throws IOException {
+    void theBlobsThatTheServerStoresAreIncludedUnlessTheirOmissionIsExplicit() throws IOException {
         for (String config : List.of("{}", "{\"backup\": {\"blobs\": false}}")) {
             Files.writeString(project.file("nokv.json"), config);
-            boolean isDefault = config.equals("{}");
-            assertEquals(isDefault,
-                    project.ok("backup ./../backups").err().contains("warning: this backup contains no"));
-            assertEquals(isDefault, project.run("doctor").out().contains("backups omit the blobs in"));
-            int http = HeldPorts.reserve();
-            try (LocalServer _ = LocalServer.start(project.file("nokv-data"), Project.read(project.directory()).layers()
-                    .config().withPorts("127.0.0.1", 0, 0, http).withPostgresPort(0))) {
-                assertEquals(isDefault, home.run("doctor", "--http", "127.0.0.1:" + http).out()
-                        .contains("backups omit the blobs of mount default"));
-            }
+            assertEquals(config.equals("{}"), includesBlobs(project, "backup"));
+        }
+        assertTrue(includesBlobs(home, "backup --data " + project.file("nokv-data")));
+        try (LocalServer server = LocalServer.start(project.file("nokv-data"))) {
+            assertTrue(includesBlobs(home, "backup --addr " + server.grpcAddress()));
+            assertFalse(includesBlobs(home, "backup --no-blobs --addr " + server.grpcAddress()));
+        }
+    }
+
+    private boolean includesBlobs(UserShell shell, String command) throws IOException {
+        Path destination = Files.createTempDirectory(home.directory(), "backups");
+        assertFalse(shell.ok(command + " " + destination).err().contains("warning"));
+        try (BackupDirectory backups = new BackupLocation(destination.toString()).open(() -> null)) {
+            return backups.read(backups.names().getLast()).includesBlobs();
         }
     }
 
