@@ -261,7 +261,7 @@ class NamespaceCommandsTest {
         Files.writeString(directory.resolve("file"), "x");
         run("mount", "register", "m").expect(ExitCode.OK);
         JsonNode report = json("import", directory.toString()).get(0);
-        assertEquals(1, report.get("excluded").asInt());
+        assertEquals(2, report.get("excluded").asInt(), "the data directory and its blobs");
         assertEquals(1, report.get("entries").asInt());
     }
 

@@ -10,6 +10,7 @@ import io.nokv.load.tree.BytePaths;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.NativePath;
+import io.nokv.server.database.BlobDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,7 +77,8 @@ final class SubtreeArguments {
                     + " bytes and are not stored with the source; repeat them in each import of a subdirectory");
         }
         if (dataDirectory != null && Files.exists(dataDirectory)) {
-            rules.add(identify(dataDirectory.toString()));
+            Stream.of(dataDirectory, BlobDirectories.beside(dataDirectory)).filter(Files::exists)
+                    .forEach(own -> rules.add(identify(own.toString())));
         }
         return rules;
     }

@@ -78,6 +78,18 @@ class PackageScriptsTest {
     }
 
     @Test
+    void theImageCreatesADatabaseBelowItsVolumeAndOpensAnEarlierOneAtTheRoot() throws Exception {
+        String dockerfile = Files.readString(PACKAGE.resolve("image/Dockerfile"));
+        String script = dockerfile.substring(dockerfile.indexOf("#!/bin/sh"), dockerfile.indexOf("\nEND\n"))
+                .replace("/opt/nokv-@VERSION@/bin/", "");
+        Path volume = root.resolve("var/lib/nokv");
+        String arguments = "backup " + volume + " --data " + volume;
+        assertEquals("nokv " + arguments + "/data\n", run(script, arguments));
+        Files.createFile(volume.resolve("nokv.format"));
+        assertEquals("nokv " + arguments + "\n", run(script, arguments));
+    }
+
+    @Test
     void theFirstContainerFoundsOnlyOneCluster() throws Exception {
         String compose = Files.readString(PACKAGE.resolve("image/compose-cluster.yaml"));
         String script = compose.substring(compose.indexOf("- |\n") + 4, compose.indexOf("- nokv\n")).replace("$$", "$");
