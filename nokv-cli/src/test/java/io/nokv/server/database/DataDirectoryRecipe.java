@@ -72,20 +72,20 @@ public final class DataDirectoryRecipe {
 
     /** Makes a database in {@code directory}; {@code copy} is what a killed process would have left. */
     static void write(Path directory, Path copy) throws Exception {
-        run(directory, "INSERT INTO mounts (mount) VALUES ('second')",
-                "INSERT INTO entries (mount, parent, name, type) VALUES ('default', 16777216, 'run', 'DIRECTORY')",
-                "INSERT INTO entries (mount, parent, name, size) VALUES ('default', INODE_OF('/run'), 'weights', 4096)",
-                "INSERT INTO entries (mount, parent, name, size) VALUES ('default', INODE_OF('/run'), 'lost', 7)",
-                "INSERT INTO entries (mount, parent, name, size) VALUES ('second', 16777216, 'small', 900)",
-                "INSERT INTO quotas (mount, limit_bytes, limit_inodes) VALUES ('second', 1000, 10)",
+        run(directory, "INSERT INTO nokv.mounts (mount) VALUES ('second')",
+                "INSERT INTO nokv.entries (mount, parent, name, type) VALUES ('default', 16777216, 'run', 'DIRECTORY')",
+                "INSERT INTO nokv.entries (mount, parent, name, size) VALUES ('default', INODE_OF('/run'), 'weights', 4096)",
+                "INSERT INTO nokv.entries (mount, parent, name, size) VALUES ('default', INODE_OF('/run'), 'lost', 7)",
+                "INSERT INTO nokv.entries (mount, parent, name, size) VALUES ('second', 16777216, 'small', 900)",
+                "INSERT INTO nokv.quotas (mount, limit_bytes, limit_inodes) VALUES ('second', 1000, 10)",
                 "SELECT * FROM TABLE(SNAPSHOT_SUBTREE('/run', label => 'before'))");
         intoTables(directory);
         try (Connection open = DriverManager.getConnection("jdbc:nokv:file:" + directory);
                 Statement statement = open.createStatement()) {
-            statement.execute("INSERT INTO dentries (mount, parent, name, inode) "
+            statement.execute("INSERT INTO nokv.dentries (mount, parent, name, inode) "
                     + "VALUES ('default', 16777216, 'latest', INODE_OF('/run/weights'))");
             statement.execute(
-                    "DELETE FROM entries WHERE mount = 'default' AND parent = INODE_OF('/run') AND name = 'lost'");
+                    "DELETE FROM nokv.entries WHERE mount = 'default' AND parent = INODE_OF('/run') AND name = 'lost'");
             for (Path file : files(directory)) {
                 Path target = copy.resolve(directory.relativize(file));
                 Files.createDirectories(target.getParent());

@@ -19,8 +19,9 @@ final class ReleasedServer implements AutoCloseable {
 
     ReleasedServer(Release release, Path directory) throws IOException, InterruptedException {
         data = Files.createTempDirectory(directory, "server").resolve("data");
+        Path blobs = Files.createDirectory(data.resolveSibling("blobs"));
         Path config = Files.writeString(data.resolveSibling("server.json"),
-                SETTINGS.formatted(", \"blobStores\": \"" + data + "-blobs\""));
+                SETTINGS.formatted(", \"blobStores\": \"" + blobs + "\""));
         process = new ChildProcess(
                 release.command(List.of("server", "--data", data.toString(), "--config", config.toString())),
                 directory.resolve("server-" + release.version() + ".log"));
