@@ -9,15 +9,12 @@
  * <li>{@link io.nokv.examples.dataset.TrainingJob}: a job trains on one version of a dataset and publishes checkpoints, of which another
  * process hears
  * <li>{@link io.nokv.examples.UploadGateway}: a gateway publishes an upload atomically over gRPC
- * <li>{@link io.nokv.gateway.fuse.Fuse}: a file system whose names and attributes are here, mounted with the kernel
- * <li>{@link io.nokv.gateway.s3.S3Gateway}: buckets and objects for clients of S3
- * <li>{@link io.nokv.examples.avatica.AvaticaServer}: the stock Avatica server authenticates JDBC clients
  * <li>{@link io.nokv.examples.EmbeddedEngine}: a Java service keeps its data in the storage engine, alone and in its own
  * process
  * <li>{@link io.nokv.examples.ReplicatedCounter}: a service replicates a state of its own with Raft
  * </ul>
  *
  * Each has a {@code main} that explains its arguments, and a {@code run} that the tests call. They are single-threaded
- * but for the scheduler's watch, the file system and the S3 gateway.
+ * but for the scheduler's watch.
  */
 package io.nokv.examples;

@@ -17,10 +17,6 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -28,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The conversion of inline data, locations and the files of release 0.2.0 to extents. It keeps the bytes, the size and the mtime. */
 final class Conversion {
-    private static final Logger LOG = System.getLogger(Conversion.class.getName());
     private static final int BATCH = 200;
 
     private final MountContents contents;
@@ -81,33 +76,23 @@ final class Conversion {
         }
     }
 
-    /** Converts the files of release 0.2.0 in the given blob directory, unless that has been done. The trash is left out. */
-    void convertLegacyFiles() throws IOException {
-        DirectoryStore store = contents.stores().given();
-        Path marker = store == null ? null : store.root().resolveSibling("converted");
-        if (marker == null || Files.exists(marker) || !legacy.exist()) {
-            return;
-        }
-        try {
-            int converted = 0;
-            for (byte[] next = new byte[0]; next != null;) {
-                TreePage page = namespace.listSubtree(mount, Namespace.ROOT_INODE, TreeRange.ALL.from(next),
-                        LegacyFiles.XATTRS, BATCH, 0);
-                List<TreePage.Item> files = page.items().stream()
-                        .filter(item -> item.entry().attributes().type() == FileType.FILE).toList();
-                while (!files.isEmpty()) {
-                    List<@Nullable ContentPage> pages = namespace.contents().readAll(mount,
-                            files.stream().map(item -> item.entry().inode()).toList(), 0);
-                    converted += convertLegacyFiles(files, pages);
-                    files = files.subList(pages.size(), files.size());
-                }
-                next = page.next();
+    /** Converts the files of release 0.2.0 in the given blob directory, and returns their number. The trash is left out. */
+    int convertLegacyFiles() throws IOException {
+        int converted = 0;
+        for (byte[] next = legacy.exist() ? new byte[0] : null; next != null;) {
+            TreePage page = namespace.listSubtree(mount, Namespace.ROOT_INODE, TreeRange.ALL.from(next),
+                    LegacyFiles.XATTRS, BATCH, 0);
+            List<TreePage.Item> files = page.items().stream()
+                    .filter(item -> item.entry().attributes().type() == FileType.FILE).toList();
+            while (!files.isEmpty()) {
+                List<@Nullable ContentPage> pages = namespace.contents().readAll(mount,
+                        files.stream().map(item -> item.entry().inode()).toList(), 0);
+                converted += convertLegacyFiles(files, pages);
+                files = files.subList(pages.size(), files.size());
             }
-            Files.write(marker, new byte[0]);
-            LOG.log(Level.INFO, "converted " + converted + " files of release 0.2.0 to content references");
-        } catch (IOException | NamespaceException e) {
-            LOG.log(Level.WARNING, "cannot convert the files of release 0.2.0; they are read in place", e);
+            next = page.next();
         }
+        return converted;
     }
 
     private int convertLegacyFiles(List<TreePage.Item> items, List<@Nullable ContentPage> pages) throws IOException {

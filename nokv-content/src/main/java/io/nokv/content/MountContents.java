@@ -205,9 +205,8 @@ public final class MountContents implements AutoCloseable {
         return shared.releases.drain();
     }
 
-    /** Converts the files of release 0.2.0 in a given blob directory, and then runs {@link #collect} every few seconds. Call it at most once. */
+    /** Runs {@link #collect} every few seconds. Call it at most once. */
     public void startCollecting() throws IOException {
-        new Conversion(this).convertLegacyFiles();
         repeat("delete the released blobs", RELEASE_POLL, shared.releases::poll);
     }
 

@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 /** The settings of a mount, and the blob store and the S3 client that they select. A running client follows a change of the settings. Thread-safe. */
 final class Stores implements AutoCloseable {
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final String CONTENTS = "contents";
 
     private record Settings(MountStorage storage, boolean isServed, long readAtNanos) {
         Settings(Mount mount, long readAtNanos) {
@@ -76,10 +75,8 @@ final class Stores implements AutoCloseable {
         }
         String identity = directoryName();
         Path path = directory.toAbsolutePath().normalize();
-        Path base = withoutLast(withoutLast(path, identity), CONTENTS);
-        Path own = base.resolve(CONTENTS).resolve(identity);
-        given = new DirectoryStore(own.resolve("blobs"));
-        legacy = new LegacyFiles(List.of(own, base.resolve(identity)), List.of(path.resolve(CONTENTS), path));
+        given = new DirectoryStore(BlobDirectory.storeIn(path, identity));
+        legacy = BlobDirectory.filesIn(path, identity);
         if (described.storage().blobStore().isEmpty()) {
             given.create();
         } else {
@@ -95,11 +92,6 @@ final class Stores implements AutoCloseable {
                     "the blobs of mount " + mount + " have the owner " + name + ", which names no directory");
         }
         return name;
-    }
-
-    private static Path withoutLast(Path path, String name) {
-        Path parent = path.getParent();
-        return parent != null && path.endsWith(name) ? parent : path;
     }
 
     /** Returns the text that marks a store as this mount's. */

@@ -135,7 +135,7 @@ class BlobDirectoryTest {
 
     @Test
     @Tag(Tier.SYSTEM)
-    void filesOfTheSecondReleaseAreReadInPlaceAndConvertedAtTheStart() throws IOException {
+    void filesOfTheSecondReleaseAreReadInPlaceAndConverted() throws IOException {
         Namespace namespace = files.namespace();
         Path mounted = Files.createDirectories(
                 directory.resolve(files.mount() + "-" + namespace.mount(files.mount()).registeredAtMillis()));
@@ -161,7 +161,7 @@ class BlobDirectoryTest {
         Map<Attributes, String> expected = Map.of(cut, "fuse", grown, "ab\0\0", hole, "\0\0", shard, "shard", object,
                 "object");
         long before = snapshot(files);
-        files.startCollecting();
+        assertEquals(expected.size(), BlobDirectory.convert(namespace, files.mount(), directory).files());
         for (Map.Entry<Attributes, String> file : expected.entrySet()) {
             long inode = file.getKey().inode();
             assertEquals(file.getValue(), text(files, inode, before));

@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.server.cli.Main;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ final class Mdtest {
     private static final int HARD_BYTES = 3_901;
     private static final int ROUNDS = 3;
     private static final String MOUNT = "default";
-    private static final Path EXAMPLE = Path.of("examples/src/main/java/io/nokv/examples/fuse");
+    private static final Path PASSTHROUGH = Path.of("examples/src/main/java/io/nokv/examples/fuse/Passthrough.java");
 
     private enum Phase {
         CREATE, STAT, REMOVE
@@ -45,25 +46,28 @@ final class Mdtest {
         System.out.println("| a second | easy: create | stat | remove | hard: create | stat | remove |");
         measure("gRPC", name -> directory(namespace, name));
         namespace.registerMount("mounted");
-        mounted("FUSE over the namespace", "Fuse", scratch, address, "mounted");
-        mounted("FUSE over a local directory", "Passthrough", scratch);
+        Path point = scratch.resolve("namespace");
+        mounted("FUSE over the namespace", point,
+                List.of(Main.class.getName(), "fuse", point.toString(), "--addr", address, "--mount", "mounted"));
+        Path passthrough = scratch.resolve("passthrough");
+        mounted("FUSE over a local directory", passthrough,
+                List.of(PASSTHROUGH.toString(), passthrough.toString(), passthrough + "-files"));
         measure(Files.getFileStore(scratch).type(), name -> directory(scratch.resolve("local").resolve(name)));
         fileSystems.forEach(root -> measure(root.toString(), name -> directory(root.resolve(name))));
     }
 
-    /** Runs a program of the FUSE example from its source, as its README does. */
-    private static void mounted(String title, String program, Path scratch, String... further) throws IOException {
-        if (!Files.isWritable(Path.of("/dev/fuse")) || !Files.isDirectory(EXAMPLE)) {
+    /** Measures the file system that a Java program mounts on {@code point}. */
+    private static void mounted(String title, Path point, List<String> program) throws IOException {
+        if (!Files.isWritable(Path.of("/dev/fuse")) || !Files.exists(PASSTHROUGH)) {
             System.out.println("| " + title + " | needs /dev/fuse, and the repository as the working directory |");
             return;
         }
-        Path point = Files.createDirectories(scratch.resolve(program));
+        Files.createDirectories(point);
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow", "-cp", System.getProperty("java.class.path"),
-                EXAMPLE.resolve(program + ".java").toString(), point.toString(), point + "-files"));
-        command.addAll(List.of(further));
+                "--sun-misc-unsafe-memory-access=allow", "-cp", System.getProperty("java.class.path")));
+        command.addAll(program);
         try (ChildProcess _ = ChildProcess.start(command, Map.of(), line -> line.startsWith("mounted on "))) {
             measure(title, name -> directory(point.resolve(name)));
         }

@@ -22,15 +22,14 @@ public final class CheckpointFollower {
     private CheckpointFollower() {}
 
     public static void main(String[] arguments) throws IOException {
-        if (arguments.length != 6) {
-            System.err.println("arguments: HOST PORT MOUNT CHECKPOINTS-PATH CONTENTS-DIRECTORY CURSOR-FILE");
+        if (arguments.length != 5) {
+            System.err.println("arguments: HOST PORT MOUNT CHECKPOINTS-PATH CURSOR-FILE");
             System.exit(2);
         }
         try (NamespaceClient client = NamespaceClient.connect(arguments[0], Integer.parseInt(arguments[1]));
-                MountContents blobs = MountContents.open(client, arguments[2],
-                        ContentOptions.DEFAULT.withBlobDirectory(Path.of(arguments[4])))) {
+                MountContents blobs = MountContents.open(client, arguments[2], ContentOptions.DEFAULT)) {
             run(client, arguments[2], new Checkpoints(client, arguments[2], arguments[3], blobs),
-                    Path.of(arguments[5]), Integer.MAX_VALUE, System.out);
+                    Path.of(arguments[4]), Integer.MAX_VALUE, System.out);
         }
     }
 

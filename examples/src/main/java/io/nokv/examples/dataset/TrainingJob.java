@@ -8,7 +8,6 @@ import io.nokv.fsmeta.client.NamespaceClient;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -32,30 +31,25 @@ public final class TrainingJob {
     private final Namespace namespace;
     private final String url;
     private final String mount;
-    private final Path contents;
     private final PrintStream out;
 
-    /**
-     * @param url of JDBC
-     * @param contents the blob directory
-     */
-    TrainingJob(Namespace namespace, String url, String mount, Path contents, PrintStream out) {
+    /** @param url of JDBC */
+    TrainingJob(Namespace namespace, String url, String mount, PrintStream out) {
         this.namespace = namespace;
         this.url = url;
         this.mount = mount;
-        this.contents = contents;
         this.out = out;
     }
 
     public static void main(String[] arguments) throws SQLException, IOException {
-        if (arguments.length != 7) {
-            System.err.println("arguments: HOST PORT JDBC-URL DATASET-PATH CHECKPOINTS-PATH CONTENTS-DIRECTORY EPOCHS");
+        if (arguments.length != 6) {
+            System.err.println("arguments: HOST PORT JDBC-URL DATASET-PATH CHECKPOINTS-PATH EPOCHS");
             System.exit(2);
         }
         String mount = mountOf(arguments[2]);
         try (NamespaceClient client = NamespaceClient.connect(arguments[0], Integer.parseInt(arguments[1]))) {
-            new TrainingJob(client, arguments[2], mount, Path.of(arguments[5]), System.out).run(arguments[3],
-                    arguments[4], Integer.parseInt(arguments[6]), () -> {});
+            new TrainingJob(client, arguments[2], mount, System.out).run(arguments[3],
+                    arguments[4], Integer.parseInt(arguments[5]), () -> {});
         }
     }
 
@@ -70,8 +64,7 @@ public final class TrainingJob {
 
     /** @param afterEpoch what happens between two epochs */
     void run(String dataset, String checkpoints, int epochs, Runnable afterEpoch) throws SQLException, IOException {
-        try (MountContents blobs = MountContents.open(namespace, mount,
-                ContentOptions.DEFAULT.withBlobDirectory(contents))) {
+        try (MountContents blobs = MountContents.open(namespace, mount, ContentOptions.DEFAULT)) {
             train(dataset, snapshot(dataset, "training for " + checkpoints), blobs,
                     new Checkpoints(namespace, mount, checkpoints, blobs), epochs, afterEpoch);
         }

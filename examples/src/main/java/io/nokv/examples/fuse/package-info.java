@@ -1,2 +1,2 @@
-/** The entry points of the FUSE example of releases 0.2.0 and 0.3.0. They start {@link io.nokv.gateway.fuse.FuseMount}. */
+/** The baseline of the mdtest benchmark: a FUSE file system over a local directory. */
 package io.nokv.examples.fuse;

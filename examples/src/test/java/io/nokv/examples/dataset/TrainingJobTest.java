@@ -65,7 +65,7 @@ class TrainingJobTest {
         try (LocalServer server = LocalServer.start(directory.resolve("data"))) {
             String[] address = server.grpcAddress().split(":");
             client = NamespaceClient.connect(address[0], Integer.parseInt(address[1]));
-            blobs = MountContents.open(client, MOUNT, ContentOptions.DEFAULT.withBlobDirectory(directory));
+            blobs = MountContents.open(client, MOUNT, ContentOptions.DEFAULT);
             long set = mkdir("set");
             shard(set, "0", "aa");
             shard(set, "1", "ab");
@@ -75,7 +75,7 @@ class TrainingJobTest {
             // Where the follower begins.
             CheckpointFollower.run(client, MOUNT, published, cursor, 0, out);
             TrainingJob job = new TrainingJob(client, "jdbc:nokv://" + server.jdbcAddress() + "/" + MOUNT, MOUNT,
-                    directory, out);
+                    out);
             assertThrows(IllegalStateException.class, () -> job.run("/set", "/checkpoints", 3, () -> {
                 shard(set, "0", "cc");
                 shard(set, "2", "ccc");

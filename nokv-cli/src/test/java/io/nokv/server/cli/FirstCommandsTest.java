@@ -81,7 +81,7 @@ final class FirstCommandsTest {
         assertEquals("4096", project.status("inline bytes"));
         String list = say(project, "snapshot list");
         assertTrue(list.matches("(?s).*\n/datasets/numbers +v1 .* First\n"), list);
-        assertContains("Parents: none", project.ok("snapshot list").out());
+        assertLacks(project.ok("snapshot list").out(), "Parents:");
         project.fails(1, "nmbers: no such file or directory; the tracked paths are numbers", "push nmbers");
         Files.delete(project.file("numbers/f"));
         Files.delete(project.file("numbers"));

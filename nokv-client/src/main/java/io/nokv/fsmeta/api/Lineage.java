@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Lineage(List<Long> parents, long parentDirectory, boolean force) {
     public static final int MAX_PARENTS = 16;
-    /** The last line of a version's message. Release 0.8.0 knows the parents only from this line. */
+    /** The last line of a message that release 0.8.0 or 0.9.0 has stored. In format 8, only this line names the parents. */
     private static final Pattern LINE = Pattern.compile("(?:^|\n\n)Parents: (none|\\d{1,19}(?: \\d{1,19})*)\\z");
 
     public Lineage {

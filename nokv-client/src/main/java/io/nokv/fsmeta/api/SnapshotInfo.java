@@ -29,6 +29,13 @@ public record SnapshotInfo(String mount, long rootInode, long readVersion, Strin
         public Fixed(EntryPath path, String message, String author) {
             this(path, message, author, Lineage.parentsIn(message));
         }
+
+        /** Returns these properties without the line in which releases 0.8.0 and 0.9.0 have repeated the parents. */
+        public Fixed withoutLineOfParents() {
+            return parents != null && parents.equals(Lineage.parentsIn(message))
+                    ? new Fixed(path, Lineage.withoutParents(message), author, parents)
+                    : this;
+        }
     }
 
     /** The longest lifetime of a snapshot that expires: 100 years. */

@@ -30,6 +30,8 @@ import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.history.SnapshotRecord;
 import io.nokv.testing.RunSeed;
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
@@ -328,6 +330,18 @@ class ChildVersionsTest {
         merge(ofLive, "v2");
         assertEquals(Map.of("exp", "exp"), tree("v2"));
         assertNull(label("v2").fixed().parents());
+    }
+
+    @Test
+    void theParentsAreNoPartOfAMessage() {
+        open(TestStore.KV.namespace());
+        publish("v2", "v1", false);
+        assertEquals("why", SnapshotRecord
+                .decode(fs.runner.latest().get(Keys.snapshot(1, ds, label("v2").readVersion()))).fixed().message());
+        // This is the row of a label in format 8.
+        fs.namespace().createFixedSnapshot(MOUNT, ds, "old", "why\n\nParents: " + label("v1").readVersion(), "", false);
+        assertEquals("why", label("old").fixed().message());
+        assertParent("v1", "old");
     }
 
     @ParameterizedTest

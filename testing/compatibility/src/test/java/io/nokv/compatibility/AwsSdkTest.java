@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.nokv.examples.s3.S3Gateway;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.server.testing.LocalS3Gateway;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,7 +47,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.presigner.S3Presigner;
 
-/** The AWS SDK against the S3 gateway of the examples, with a made-up key. It asks nobody but the gateway. */
+/** The AWS SDK against the S3 gateway, with a made-up key. It asks nobody but the gateway. */
 @Tag(Tier.SYSTEM)
 class AwsSdkTest {
     private static final String KEY = "test-key";
@@ -58,7 +58,7 @@ class AwsSdkTest {
     @TempDir
     static Path directory;
     private static NamespaceClient client;
-    private static S3Gateway gateway;
+    private static LocalS3Gateway gateway;
     private static S3Client s3;
 
     @BeforeAll
@@ -69,7 +69,7 @@ class AwsSdkTest {
         System.setProperty("aws.sharedCredentialsFile", directory.resolve("none").toString());
         String[] address = SERVER.grpcAddress().split(":");
         client = NamespaceClient.connect(address[0], Integer.parseInt(address[1]));
-        gateway = S3Gateway.start(client, "default", directory, 0, Map.of(KEY, SECRET));
+        gateway = LocalS3Gateway.start(client, "default", directory, Map.of(KEY, SECRET));
         s3 = s3(SECRET);
     }
 

@@ -1,6 +1,7 @@
 package io.nokv.server.cli.gateway;
 
 import io.nokv.base.net.Watchdog;
+import io.nokv.content.BlobDirectory;
 import io.nokv.content.BlobTraffic;
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MemoryBudget;
@@ -147,7 +148,8 @@ public abstract class GatewayCommand implements Callable<Integer> {
                         "mount " + mount
                                 + " has no blob store; an administrator can set one with nokv mount set-storage");
             }
-            try (MountContents contents = MountContents.open(server, mount, contentOptions)) {
+            try (MountContents contents = MountContents.open(server, mount,
+                    contentOptions.withBlobDirectory(BlobDirectory.withPlainFiles(server, mount)))) {
                 if (writes() && !noCollect && !storage.blobStore().isEmpty() && mayCollect(server, mount)) {
                     contents.startCollecting();
                 }

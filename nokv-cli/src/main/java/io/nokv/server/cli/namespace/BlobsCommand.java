@@ -52,7 +52,7 @@ public final class BlobsCommand implements Runnable {
 
     /** A command that reaches the blob store. */
     abstract static class StoreCommand extends NamespaceCommand.InMount {
-        @Option(names = "--blob-directory", paramLabel = "DIRECTORY", description = "For a mount without a blob store: the directory that the FUSE and S3 examples were given.")
+        @Option(names = "--blob-directory", paramLabel = "DIRECTORY", description = "For a mount without a blob store: the directory that the FUSE and S3 examples of 0.2.0 or 0.3.0 were given.")
         private @Nullable Path blobDirectory;
 
         @Mixin

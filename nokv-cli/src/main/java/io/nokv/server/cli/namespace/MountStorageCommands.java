@@ -1,6 +1,7 @@
 package io.nokv.server.cli.namespace;
 
 import io.nokv.base.error.WarningCode;
+import io.nokv.content.BlobDirectory;
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.content.s3.S3Settings;
@@ -16,6 +17,7 @@ import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.project.DatabaseChoice;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,6 +81,10 @@ final class MountStorageCommands {
         @Option(names = "--blob-store", paramLabel = "URL", description = "Where clients store blobs: an absolute directory or s3://bucket/prefix.")
         private @Nullable String blobStore;
 
+        @Option(names = "--blob-directory", paramLabel = "DIRECTORY", description = "The directory in which the S3 and FUSE examples of 0.2.0 or 0.3.0 "
+                + "stored this mount's bytes. Converts its plain files, and sets the blob store within it.")
+        private @Nullable Path blobDirectory;
+
         @Option(names = "--location-prefix", paramLabel = "URL", description = "A URL below which clients may read locations. Repeat it to list all prefixes.")
         private @Nullable List<String> prefixes;
 
@@ -112,6 +118,9 @@ final class MountStorageCommands {
 
         @Override
         protected Table ask(Namespace namespace) {
+            if (blobDirectory != null) {
+                blobStore = convert(namespace, blobDirectory).toString();
+            }
             boolean setsStorage = blobStore != null || prefixes != null || endpoint != null || region != null
                     || inlineBytes != null;
             if (!setsStorage && serveBlobs == null && posixDefaults == null && privateFiles == null) {
@@ -138,6 +147,22 @@ final class MountStorageCommands {
                 }
             }
             return table(namespace.mount(name));
+        }
+
+        /** Converts the plain files in a blob directory, and returns the blob store within it. */
+        private Path convert(Namespace namespace, Path directory) {
+            if (blobStore != null || !Files.isDirectory(directory)) {
+                throw new CommandFailure(ExitCode.USAGE, blobStore != null
+                        ? "--blob-directory sets the blob store; omit --blob-store"
+                        : "the blob directory " + directory + " does not exist");
+            }
+            try {
+                BlobDirectory.Converted converted = BlobDirectory.convert(namespace, name, directory);
+                terminal.err().println("plain files that were converted to blobs: " + converted.files());
+                return converted.blobStore();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
 
         private void setStorage(Namespace namespace) {

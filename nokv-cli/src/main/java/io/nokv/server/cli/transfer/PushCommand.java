@@ -74,10 +74,6 @@ public final class PushCommand extends FolderCommand {
     @Option(names = "--verify", description = "Reads the stored bytes, and uploads the missing or damaged files again. Earlier labels stay damaged.")
     private boolean verify;
 
-    @Option(names = "--staging", paramLabel = "PATH", description = "Has no effect. A push needs no directory besides its dataset.")
-    @Nullable
-    String staging;
-
     public PushCommand(Terminal terminal) {
         super(terminal, "push");
     }

@@ -3,7 +3,6 @@ package io.nokv.fsmeta.exec.draft;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.CommitLabel;
-import io.nokv.fsmeta.api.Lineage;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.exec.change.ChangeSet;
@@ -91,18 +90,17 @@ public final class CommitLabels {
         add(m, root, label, UnaryOperator.identity());
     }
 
-    /** Works like {@link #add} for a version of a tracked dataset. It also writes the history in the forms that release 0.8.0 reads. */
+    /** Works like {@link #add} for a version of a tracked dataset. It also adds the parents to the dataset's archive of versions. */
     void addVersion(ChangeSet changes, String mount, long root, CommitLabel label, List<Long> parents) {
         MountChanges m = changes.on(mount);
-        CommitLabel described = Lineage.withParents(label, parents);
-        Snapshots.requireFixedTexts(described.name(), described.message(), described.author());
+        Snapshots.requireFixedTexts(label.name(), label.message(), label.author());
         NamespaceReads committed = new NamespaceReads(runner.viewAt(m.txn.version()), m.mount, m.reads.mountName);
         VersionHistory.Xattrs xattrs = (directory, version) -> (version == 0
                 ? m.reads
                 : new NamespaceReads(runner.viewAt(version), m.mount, m.reads.mountName)).xattrs(directory);
         new VersionHistory(xattrs, m.reads.mountName, root, ofDataset(committed, root)).archive(parents)
                 .forEach(changes::apply);
-        add(m, root, described, record -> record.withParents(parents));
+        add(m, root, label, record -> record.withParents(parents));
     }
 
     private void add(MountChanges m, long root, CommitLabel label, UnaryOperator<SnapshotRecord> complete) {

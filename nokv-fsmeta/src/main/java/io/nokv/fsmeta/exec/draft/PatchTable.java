@@ -8,7 +8,6 @@ import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.Identity;
-import io.nokv.fsmeta.api.Lineage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Patch;
@@ -73,9 +72,7 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
             }
             Usage staged = Usage.NONE;
             if (batch == 0) {
-                Lineage lineage = patch.lineage();
-                labels.check(m.reads, patch.directory(),
-                        lineage == null ? patch.label() : Lineage.withParents(patch.label(), lineage.parents()));
+                labels.check(m.reads, patch.directory(), patch.label());
                 supersede(m, patch.id(), head == null ? 0 : head.batches(), discarded);
                 deleteBatches(m, CallContext.current().actorId(), patch.id(), head == null ? 0 : head.batches());
             } else if (head == null || !isOf(head, patch) || batch != head.batches()) {

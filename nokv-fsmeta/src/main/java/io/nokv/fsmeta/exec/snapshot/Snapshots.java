@@ -296,7 +296,8 @@ public final class Snapshots {
 
     private static SnapshotInfo info(String mount, long root, long version, SnapshotRecord record) {
         return new SnapshotInfo(mount, root, version, record.label(), record.createdAtMillis(), record.owner(),
-                record.expiresAtMillis(), record.keepsHistory(), record.fixed());
+                record.expiresAtMillis(), record.keepsHistory(),
+                record.fixed() == null ? null : record.fixed().withoutLineOfParents());
     }
 
     /** By root and version. */

@@ -5,25 +5,27 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.content.ContentOptions;
+import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Extent;
+import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.gateway.SecuredServer;
-import io.nokv.server.cli.support.HostPort;
+import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.process.ClassArchive;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Jvm;
 import io.nokv.testing.Minio;
-import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -47,11 +49,9 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 
-/** {@code nokv s3}, {@code nokv fuse} and the entry points of the released examples, as processes. */
+/** {@code nokv s3} and {@code nokv fuse}, as processes. */
 @Tag(Tier.SYSTEM)
 class GatewayCommandsTest {
-    private static final String EXAMPLES = SourceTree.resolve("examples/src/main/java/io/nokv/examples") + "/";
-
     @TempDir
     Path scratch;
     private final Deque<ChildProcess> processes = new ArrayDeque<>();
@@ -179,21 +179,39 @@ class GatewayCommandsTest {
         }
     }
 
+    /** The FUSE example of release 0.2.0 named each plain file by its inode. */
     @Test
-    @Tag(Tier.SLOW)
-    void theReleasedCommandLinesShareABlobDirectory() throws Exception {
+    void bothCommandsReadThePlainFilesThatASnapshotKeepsAfterTheConversion() throws Exception {
         try (LocalServer server = LocalServer.start(scratch.resolve("data"))) {
+            Namespace namespace = server.database().namespace();
+            namespace.contents().setStorage(MOUNT, MountStorage.NONE);
+            namespace.apply(Change.create(MOUNT, EntryPath.of("/data"), NewInode.directory(0755)), null);
+            long inode = namespace.apply(Change.create(MOUNT, EntryPath.of("/data/file"),
+                    new NewInode(FileType.FILE, 0644, 0, 0, 5, 0, null, null)), null).entry().inode();
+            Path old = scratch.resolve("old");
+            Path plain = Files.createDirectories(old.resolve(namespace.contents().ownership(MOUNT).owner()));
+            Files.writeString(plain.resolve(Long.toString(inode)), "plain");
+            namespace.snapshotSubtree(MOUNT, Namespace.ROOT_INODE, "v1");
+
+            List<String> at = List.of("--addr", server.grpcAddress());
+            for (String converted : List.of("blobs: 1", "blobs: 0")) {
+                String report = CapturedRun.of("mount", "set-storage", MOUNT, "--blob-directory", old.toString(),
+                        "--addr", server.grpcAddress()).expect(0).err();
+                assertTrue(report.contains(converted) && !report.contains("warning"), report);
+            }
+            try (MountContents contents = MountContents.open(namespace, MOUNT, ContentOptions.DEFAULT)) {
+                assertEquals(5, contents.readAll(inode, 0).length);
+            }
             Path mounted = Files.createDirectory(scratch.resolve("mounted"));
-            String blobs = scratch.resolve("blobs").toString();
             try {
-                String line = start(Map.of("S3_ACCESS_KEY", "demo", "S3_SECRET_KEY", "change-me"), List.of(),
-                        Jvm.of(EXAMPLES + "s3/S3Gateway.java"), "127.0.0.1",
-                        Integer.toString(HostPort.parse(server.grpcAddress()).port()), MOUNT, blobs, "0");
-                start(Map.of(), List.of(), Jvm.of(EXAMPLES + "fuse/Fuse.java"), mounted.toString(), blobs,
-                        server.grpcAddress());
-                Files.writeString(Files.createDirectory(mounted.resolve("data")).resolve("file"), "shared");
-                assertEquals("shared", get(SecuredServer.s3(line.substring(line.indexOf("http://")),
-                        new SecuredServer.Key("demo", "change-me")), "file"));
+                start(Map.of(), at, ClassArchive.nokv(), "fuse", mounted.toString(), "--snapshot", "v1");
+                assertEquals("plain", Files.readString(mounted.resolve("data/file")));
+                String line = start(Map.of(), at, ClassArchive.nokv(), "s3", "--port", "0", "--anonymous", "--snapshot",
+                        "data=/data@v1");
+                try (S3Client s3 = SecuredServer.s3(line.substring(line.indexOf("http://")),
+                        new SecuredServer.Key("any", "any"))) {
+                    assertEquals("plain", get(s3, "file"));
+                }
             } finally {
                 stopAll();
             }

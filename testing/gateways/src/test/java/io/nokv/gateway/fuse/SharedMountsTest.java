@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.nokv.examples.s3.S3Gateway;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
@@ -19,6 +18,7 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.gateway.EmbeddedNamespace;
+import io.nokv.server.testing.LocalS3Gateway;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -73,7 +73,7 @@ class SharedMountsTest {
     private static MountedNamespace namespace;
     private static NamespaceClient client;
     private static TestMount secondMount;
-    private static S3Gateway gateway;
+    private static LocalS3Gateway gateway;
     private static Path first;
     private static Path second;
 
@@ -85,7 +85,7 @@ class SharedMountsTest {
         first = namespace.mounted;
         second = Files.createDirectory(scratch.resolve("second"));
         secondMount = TestMount.on(second, withoutEvents(client), scratch);
-        gateway = S3Gateway.start(client, MOUNT, scratch, 0, Map.of());
+        gateway = LocalS3Gateway.start(client, MOUNT, scratch, Map.of());
     }
 
     /** Returns a client whose watches follow a mount that never changes. */

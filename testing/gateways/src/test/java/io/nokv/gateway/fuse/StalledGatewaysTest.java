@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.nokv.examples.s3.S3Gateway;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.gateway.FaultyProxy;
 import io.nokv.gateway.SecuredServer;
+import io.nokv.server.testing.LocalS3Gateway;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.ChildProcess;
@@ -159,7 +159,7 @@ class StalledGatewaysTest {
     void theRootOfAMountOutlivesItsLastKey(@TempDir Path scratch) throws Exception {
         try (LocalServer server = LocalServer.start(scratch.resolve("data"));
                 NamespaceClient client = server.connect();
-                S3Gateway gateway = S3Gateway.start(client, RemoteStore.MOUNT, scratch.resolve("blobs"), 0, Map.of());
+                LocalS3Gateway gateway = LocalS3Gateway.start(client, RemoteStore.MOUNT, scratch.resolve("blobs"), Map.of());
                 S3Client s3 = SecuredServer.s3("http://127.0.0.1:" + gateway.port(),
                         new SecuredServer.Key("key", "secret"))) {
             long root = client

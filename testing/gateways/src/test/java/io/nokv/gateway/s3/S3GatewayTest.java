@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.nokv.examples.s3.S3Gateway;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
@@ -20,6 +19,7 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.server.testing.LocalS3Gateway;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.RunSeed;
 import io.nokv.testing.SourceTree;
@@ -67,14 +67,14 @@ class S3GatewayTest {
     static Path directory;
     private static LocalServer server;
     private static NamespaceClient client;
-    private static S3Gateway gateway;
+    private static LocalS3Gateway gateway;
 
     @BeforeAll
     static void start() throws IOException {
         server = LocalServer.start(directory.resolve("data"));
         String address = server.grpcAddress();
         client = NamespaceClient.connect("127.0.0.1", Integer.parseInt(address.substring(address.indexOf(':') + 1)));
-        gateway = S3Gateway.start(client, MOUNT, directory.resolve("s3"), 0, Map.of());
+        gateway = LocalS3Gateway.start(client, MOUNT, directory.resolve("s3"), Map.of());
     }
 
     @AfterAll

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
-import io.nokv.examples.s3.S3Gateway;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
@@ -18,6 +17,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.gateway.EmbeddedNamespace;
+import io.nokv.server.testing.LocalS3Gateway;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.net.URI;
@@ -56,14 +56,14 @@ class S3RequestsTest {
     static Path directory;
     private static EmbeddedNamespace database;
     private static MountContents blobs;
-    private static S3Gateway gateway;
+    private static LocalS3Gateway gateway;
 
     @BeforeAll
     static void start() throws Exception {
         database = new EmbeddedNamespace(directory.resolve("data"), 3_600_000);
         blobs = MountContents.open(database.namespace(), MOUNT,
                 ContentOptions.DEFAULT.withBlobDirectory(directory.resolve("s3")));
-        gateway = S3Gateway.start(database.namespace(), MOUNT, directory.resolve("s3"), 0, Map.of());
+        gateway = LocalS3Gateway.start(database.namespace(), MOUNT, directory.resolve("s3"), Map.of());
         ok(send("PUT", "", ""));
     }
 

@@ -2,8 +2,8 @@ package io.nokv.gateway.s3;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.nokv.examples.s3.S3Gateway;
 import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.server.testing.LocalS3Gateway;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
@@ -31,7 +31,7 @@ class S3ToolsTest {
     Path directory;
     private LocalServer server;
     private NamespaceClient client;
-    private S3Gateway gateway;
+    private LocalS3Gateway gateway;
 
     @BeforeEach
     void start() throws IOException {
@@ -39,7 +39,7 @@ class S3ToolsTest {
                 Files.exists(TOOLS.resolve("installed")));
         server = LocalServer.start(directory.resolve("data"));
         client = server.connect();
-        gateway = S3Gateway.start(client, "default", directory.resolve("s3"), 0, Map.of(KEY, SECRET));
+        gateway = LocalS3Gateway.start(client, "default", directory.resolve("s3"), Map.of(KEY, SECRET));
         Path tree = Files.createDirectories(directory.resolve("tree/a b/c+d"));
         Files.writeString(tree.resolve("small"), "small");
         Files.writeString(tree.resolveSibling("empty"), "");

@@ -79,7 +79,7 @@ class Format9Test extends ReleasedStores {
         SnapshotInfo v1 = root.resolveVersion(MOUNT, "v1", null).snapshot();
         SnapshotInfo v2 = root.resolveVersion(MOUNT, "v2", null).snapshot();
         assertEquals(List.of(v1.readVersion()), v2.fixed().parents());
-        assertEquals("second", v2.fixed().message().lines().findFirst().orElseThrow());
+        assertEquals("second", v2.fixed().message());
         Attributes file = root.stat(MOUNT, EntryPath.of("/ds/a"), v2.readVersion()).entry().attributes();
         assertEquals(List.of(7, 8), List.of(file.uid(), file.gid()));
         assertEquals(Format9Recipe.TAG, new Xattr(Format9Recipe.TAG.name(),

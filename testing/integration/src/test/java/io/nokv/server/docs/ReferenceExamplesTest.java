@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag(Tier.SYSTEM)
 final class ReferenceExamplesTest {
     static List<String> pages() {
-        List<String> names = Stream.of("docs/reference", "docs/reference/commands", "docs/guides")
+        List<String> names = Stream.of("docs/reference", "docs/reference/commands", "docs/guides", "docs/releases")
                 .flatMap(directory -> Page.allIn(directory).stream())
                 .filter(page -> page.blocks().stream().anyMatch(ReferenceExamplesTest::isExample)).map(Page::name)
                 .toList();

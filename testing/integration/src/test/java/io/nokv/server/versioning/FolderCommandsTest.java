@@ -213,7 +213,7 @@ class FolderCommandsTest {
             write(top, "a/f", large(2));
             run("push ~/a /sets/ds --label v2").expect(0);
             write(top, "a/f", large(3));
-            run("push ~/a /sets/ds --label v3 --staging /home").expect(0);
+            run("push ~/a /sets/ds --label v3").expect(0);
             assertEquals(1, server.database().namespace().readDir("default", EntryPath.of("/home"), null, 10,
                     FolderTarget.read(top.resolve("a")).version()).items().size());
             assertHas("read-only access", run("push ~/a /shared --label v2 --force").expect(1).err());

@@ -4,10 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.nokv.examples.avatica.AvaticaServer;
+import io.nokv.server.config.AvaticaSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,13 +27,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example that serves NoKV through the stock Avatica server, with the stock driver as its client. */
+/** The listener of the stock Avatica server with Basic authentication, and the stock driver as its client. */
 @Tag(Tier.SYSTEM)
-class AvaticaExampleTest {
+class AvaticaBasicLoginTest {
     @TempDir
     private static Path directory;
-    private static Database database;
-    private static AvaticaServer server;
+    private static StandaloneServer server;
 
     @BeforeAll
     static void start() throws IOException, SQLException {
@@ -43,10 +43,12 @@ class AvaticaExampleTest {
                 stranger: secret,nokv
                 bob: secret,other
                 """);
-        database = Database.open(directory.resolve("data"), DatabaseOptions.of(NokvConfig.defaults()));
-        assertThrows(IllegalStateException.class, () -> AvaticaServer.start(database, passwords, 0).close());
-        database.namespace().users().create("root", null, true);
-        server = AvaticaServer.start(database, passwords, 0);
+        Path data = directory.resolve("data");
+        try (Database database = Database.open(data, DatabaseOptions.of(NokvConfig.defaults()))) {
+            database.namespace().users().create("root", null, true);
+        }
+        server = StandaloneServer.start(data, NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0)
+                .withAvatica(new AvaticaSection(0, "basic", passwords.toString())));
         try (Connection root = connect("root", "secret")) {
             for (String sql : List.of("INSERT INTO files (path) VALUES ('/shared/a'), ('/private/b')",
                     "CREATE USER ada", "CREATE USER bob", "CREATE ROLE readers",
@@ -59,11 +61,10 @@ class AvaticaExampleTest {
     @AfterAll
     static void stop() {
         server.close();
-        database.close();
     }
 
     private static String url() {
-        return "jdbc:avatica:remote:url=" + server.url() + ";serialization=protobuf";
+        return "jdbc:avatica:remote:url=http://" + server.avaticaAddress() + ";serialization=protobuf";
     }
 
     private static String url(String user, String password) {
