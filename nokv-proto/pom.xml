@@ -18,7 +18,8 @@
   <dependencies>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
-    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
+    <!-- Classes that are compiled against a newer runtime fail to load on an older one. The other modules get the newest. -->
+    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protoc.version}</version></dependency>
   </dependencies>
 
   <build>

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.access;
 
+import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
@@ -22,6 +23,7 @@ import io.nokv.fsmeta.api.WriteLimits;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -47,6 +49,12 @@ interface GuardedAdministration extends GuardedCalls {
     @Override
     default void enablePostgresMode() {
         guard().administer("enable PostgreSQL mode").enablePostgresMode();
+    }
+
+    @Override
+    default Set<Capability> capabilities() {
+        rights().requireUser();
+        return all().capabilities();
     }
 
     @Override

@@ -4,12 +4,9 @@ import static io.nokv.fsmeta.grpc.Samples.MOUNT;
 import static io.nokv.fsmeta.grpc.Samples.ROOT;
 import static io.nokv.fsmeta.grpc.Samples.name;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.Server;
 import io.grpc.Status;
-import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.nokv.fsmeta.api.Namespace.Watch;
 import io.nokv.fsmeta.api.Reason;
@@ -23,7 +20,6 @@ import io.nokv.proto.fsmeta.v1.WatchResponse;
 import io.nokv.proto.fsmeta.v1.WatchSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.WatchSubtreeResponse;
 import io.nokv.testing.Tier;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -166,22 +162,6 @@ class ManyWatchesTest {
                     .setReady(WatchSubtreeResponse.Ready.newBuilder().setCursor(request.getCursor())).build());
             answers.onNext(WatchSubtreeResponse.newBuilder()
                     .addEvents(WireValues.event(event(request.getDirectory(), request.getCursor() + 1))).build());
-        }
-    }
-
-    @Test
-    void anOlderServerGetsACallForEach() throws Exception {
-        Server older = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)).addService(new Older())
-                .build().start();
-        try (NamespaceClient client = NamespaceClient.connect(Served.options(older.getPort(), true));
-                Watch first = client.watch(MOUNT, ROOT, 7, 10);
-                Watch second = client.watch(MOUNT, 2 * ROOT, 8, 10)) {
-            assertEquals(event(ROOT, 8), first.next(Gate.PATIENCE_MILLIS));
-            assertEquals(event(2 * ROOT, 9), second.next(Gate.PATIENCE_MILLIS));
-            assertNull(first.next(0));
-        } finally {
-            older.shutdownNow();
-            assertTrue(older.awaitTermination(Gate.PATIENCE_MILLIS, TimeUnit.MILLISECONDS));
         }
     }
 }

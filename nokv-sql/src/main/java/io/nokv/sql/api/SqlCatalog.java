@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The relations that a session sees at one moment. The lists are those of {@link java.sql.DatabaseMetaData} for a connection without
- * {@code compatibility=postgresql}, with the columns and the order that JDBC prescribes.
+ * The relations that a session sees at one moment. The lists are those of {@link java.sql.DatabaseMetaData} for Avatica's driver
+ * and the shell, with the columns and the order that JDBC prescribes.
  *
  * <p>Names and patterns match in any case. A null pattern matches every name, and a null schema means the search path.
  */

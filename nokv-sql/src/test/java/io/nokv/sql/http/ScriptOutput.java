@@ -5,12 +5,12 @@ import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.sql.Types;
+import java.sql.Timestamp;
 import java.util.HexFormat;
 import java.util.List;
 
 /**
- * What a script prints, through plain JDBC calls that every driver has: labels, types and values of rows, counts of
+ * What a script prints, through plain JDBC calls that every driver has: labels, classes and values of rows, counts of
  * changes, SQLSTATEs of errors. The same script over the same data must print the same bytes through every driver.
  */
 public final class ScriptOutput {
@@ -43,20 +43,18 @@ public final class ScriptOutput {
         ResultSetMetaData meta = rows.getMetaData();
         int columns = meta.getColumnCount();
         for (int i = 1; i <= columns; i++) {
-            out.append(meta.getColumnLabel(i)).append(' ').append(meta.getColumnTypeName(i)).append('(')
-                    .append(meta.getPrecision(i)).append(',').append(meta.getScale(i)).append(") ")
-                    .append(meta.isNullable(i)).append(' ').append(meta.getColumnClassName(i))
+            out.append(meta.getColumnLabel(i)).append(' ').append(meta.getColumnClassName(i))
                     .append(i < columns ? ", " : "\n");
         }
         while (rows.next()) {
             for (int i = 1; i <= columns; i++) {
-                String text;
-                if (meta.getColumnType(i) == Types.VARBINARY) {
-                    byte[] bytes = rows.getBytes(i);
-                    text = bytes == null ? null : HexFormat.of().formatHex(bytes);
-                } else {
-                    text = rows.getString(i);
-                }
+                Object value = rows.getObject(i);
+                String text = switch (value) {
+                    case null -> null;
+                    case byte[] bytes -> HexFormat.of().formatHex(bytes);
+                    case Timestamp time -> time.toInstant().toString();
+                    default -> value.toString();
+                };
                 out.append(text == null ? "NULL" : "'" + text + "'").append(i < columns ? " | " : "\n");
             }
         }

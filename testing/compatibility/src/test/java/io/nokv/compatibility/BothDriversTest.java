@@ -70,7 +70,7 @@ import org.springframework.jdbc.support.GeneratedKeyHolder;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** JDBI, Spring, jOOQ, Quartz and db-scheduler give the same results through pgJDBC and through NoKV's driver with {@code compatibility=postgresql}. */
+/** JDBI, Spring, jOOQ, Quartz and db-scheduler give the same results through pgJDBC and through NoKV's driver. */
 @Tag(Tier.SYSTEM)
 final class BothDriversTest {
     private static final ClassPathResource QUARTZ_SCHEMA = new ClassPathResource(
@@ -91,7 +91,7 @@ final class BothDriversTest {
                     HikariDataSource pool = new HikariDataSource()) {
                 pool.setMaximumPoolSize(4);
                 pool.setJdbcUrl(driver.equals("NoKV")
-                        ? "jdbc:nokv://" + server.jdbcAddress() + "/default?compatibility=postgresql"
+                        ? "jdbc:nokv://" + server.jdbcAddress() + "/default"
                         : "jdbc:postgresql://" + server.postgresAddress() + "/default?user=test");
                 StringBuilder results = new StringBuilder();
                 assertDoesNotThrow(() -> steps.run(pool, result -> results.append(result).append('\n')), driver);

@@ -93,7 +93,7 @@ final class LiquibaseTest {
             String postgres = "jdbc:postgresql://" + server.postgresAddress() + "/default?user=ada&connectTimeout=0";
             url = withPgJdbc
                     ? postgres
-                    : "jdbc:nokv://" + server.jdbcAddress() + "/default?user=ada&compatibility=postgresql";
+                    : "jdbc:nokv://" + server.jdbcAddress() + "/default?user=ada";
 
             run(Liquibase::update);
             assertEquals("tables EXECUTED, tag EXECUTED, guarded EXECUTED", text(LOG));

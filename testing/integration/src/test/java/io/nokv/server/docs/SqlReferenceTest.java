@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.SharedDatabases;
 import io.nokv.server.releases.Release;
+import io.nokv.server.ways.ValueText;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
 import io.nokv.sql.api.SqlSession;
@@ -118,7 +119,7 @@ class SqlReferenceTest {
                     int columns = rows.getMetaData().getColumnCount();
                     while (rows.next()) {
                         for (int c = 1; c <= columns; c++) {
-                            text.append(c == 1 ? "" : " | ").append(rows.getString(c));
+                            text.append(c == 1 ? "" : " | ").append(ValueText.of(rows, c));
                         }
                         text.append('\n');
                     }

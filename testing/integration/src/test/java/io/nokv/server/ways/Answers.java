@@ -1,13 +1,16 @@
 package io.nokv.server.ways;
 
 import java.sql.Connection;
+import java.sql.JDBCType;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Types;
-import java.util.HexFormat;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** What statements answer, as lines, through plain JDBC calls that every driver has. */
 final class Answers {
@@ -44,11 +47,29 @@ final class Answers {
         return out.toString();
     }
 
+    /**
+     * Reduces the descriptions of columns to their labels and types. The scripts have those of Avatica's driver, and NoKV's
+     * driver has pgJDBC's sizes, which {@code JdbcInterfacesTest} compares.
+     */
+    static String withoutSizes(String answers) {
+        return Pattern.compile("(?m)^\\| .*").matcher(answers).replaceAll(header -> Matcher
+                .quoteReplacement(header.group().replaceAll("(\\(\\d+,-?\\d+\\))?( NOT NULL| NULL\\?)?(?=, |$)", "")));
+    }
+
+    private static String typeName(ResultSetMetaData meta, int column) throws SQLException {
+        return switch (meta.getColumnType(column)) {
+            case Types.BIT -> "BOOLEAN";
+            case Types.NUMERIC -> "DECIMAL";
+            case Types.BINARY -> "VARBINARY";
+            default -> JDBCType.valueOf(meta.getColumnType(column)).getName();
+        };
+    }
+
     static void columns(ResultSetMetaData meta, StringBuilder out) throws SQLException {
         out.append("| ");
         for (int i = 1; i <= meta.getColumnCount(); i++) {
             out.append(i == 1 ? "" : ", ").append(line(meta.getColumnLabel(i))).append(' ')
-                    .append(meta.getColumnTypeName(i));
+                    .append(typeName(meta, i));
             if (meta.getPrecision(i) != 0 || meta.getScale(i) != 0) {
                 out.append('(').append(meta.getPrecision(i)).append(',').append(meta.getScale(i)).append(')');
             }
@@ -73,17 +94,12 @@ final class Answers {
     }
 
     private static String value(ResultSet rows, ResultSetMetaData meta, int i) throws SQLException {
-        if (meta.getColumnType(i) == Types.VARBINARY) {
-            byte[] bytes = rows.getBytes(i);
-            return bytes == null ? "NULL" : "X'" + HexFormat.of().withUpperCase().formatHex(bytes) + "'";
-        }
-        if (meta.getColumnType(i) == Types.DOUBLE) {
-            // The stock driver keeps what JSON says as a BigDecimal, whose text is 1E+9 where a double's is 1.0E9.
-            double number = rows.getDouble(i);
-            return rows.wasNull() ? "NULL" : Double.toString(number);
-        }
-        String text = rows.getString(i);
-        return text == null ? "NULL" : meta.getColumnType(i) == Types.VARCHAR ? "'" + line(text) + "'" : line(text);
+        String text = ValueText.of(rows, i);
+        return text == null ? "NULL" : switch (typeName(meta, i)) {
+            case "VARBINARY" -> "X'" + text.toUpperCase(Locale.ROOT) + "'";
+            case "VARCHAR" -> "'" + line(text) + "'";
+            default -> line(text);
+        };
     }
 
     private static String line(String text) {

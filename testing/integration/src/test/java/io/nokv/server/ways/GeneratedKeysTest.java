@@ -32,9 +32,13 @@ class GeneratedKeysTest {
     private Path directory;
 
     private static List<Object> column(ResultSet rows) throws SQLException {
+        return column(rows, rows.getMetaData().getColumnLabel(1));
+    }
+
+    private static List<Object> column(ResultSet rows, String label) throws SQLException {
         List<Object> values = new ArrayList<>();
         while (rows.next()) {
-            values.add(rows.getObject(1));
+            values.add(rows.getObject(label));
         }
         return values;
     }
@@ -75,12 +79,12 @@ class GeneratedKeysTest {
             assertTrue(c.getMetaData().supportsGetGeneratedKeys());
             p.setString(1, "a");
             assertEquals(1, p.executeUpdate());
-            assertEquals(inodes(c, "a"), column(p.getGeneratedKeys()));
+            assertEquals(inodes(c, "a"), column(p.getGeneratedKeys(), "inode"));
             p.setString(1, "b");
             assertFalse(p.execute());
             assertEquals(1, p.getUpdateCount());
             assertNull(p.getResultSet());
-            assertEquals(inodes(c, "b"), column(p.getGeneratedKeys()));
+            assertEquals(inodes(c, "b"), column(p.getGeneratedKeys(), "inode"));
             assertEquals(1, s.executeUpdate(INSERT.replace("?", "'c'") + "; -- c", Statement.RETURN_GENERATED_KEYS));
             try (ResultSet keys = s.getGeneratedKeys()) {
                 assertTrue(keys.next());
@@ -90,7 +94,7 @@ class GeneratedKeysTest {
             assertEquals(1, s.executeUpdate("DELETE FROM entries WHERE name = 'a'"));
             assertFalse(s.getGeneratedKeys().next(), "not asked for");
             assertEquals(1, s.executeUpdate("DELETE FROM entries WHERE name = 'b'", Statement.RETURN_GENERATED_KEYS));
-            assertFalse(s.getGeneratedKeys().next(), "nothing was made");
+            assertEquals(List.of("b"), column(s.getGeneratedKeys(), "name"));
             assertTrue(s.execute("SELECT 7", Statement.RETURN_GENERATED_KEYS));
             assertEquals(List.of(7), column(s.getResultSet()));
         }
@@ -123,16 +127,16 @@ class GeneratedKeysTest {
             s.execute("CREATE TABLE keyed (v text, id bigint GENERATED ALWAYS AS IDENTITY)");
             assertEquals(2,
                     s.executeUpdate("INSERT INTO keyed VALUES ('a'), ('b'); -- two", Statement.RETURN_GENERATED_KEYS));
-            assertEquals("[1, 2]", column(s.getGeneratedKeys()).toString());
+            assertEquals("[1, 2]", column(s.getGeneratedKeys(), "id").toString());
             try (PreparedStatement p = c.prepareStatement("INSERT INTO keyed VALUES (?)",
                     Statement.RETURN_GENERATED_KEYS)) {
                 p.setString(1, "c");
                 assertEquals(1, p.executeUpdate());
-                assertEquals("[3]", column(p.getGeneratedKeys()).toString());
+                assertEquals("[3]", column(p.getGeneratedKeys(), "id").toString());
                 p.addBatch();
                 p.addBatch();
                 assertEquals("[1, 1]", Arrays.toString(p.executeBatch()));
-                assertFalse(p.getGeneratedKeys().next(), "a batch returns no keys");
+                assertEquals("[4, 5]", column(p.getGeneratedKeys(), "id").toString());
             }
             try (PreparedStatement p = c.prepareStatement("INSERT INTO keyed VALUES ('d') RETURNING 7",
                     Statement.RETURN_GENERATED_KEYS)) {

@@ -93,7 +93,8 @@ final class ReleasedScriptsTest {
             kv.advanceSafePoint();
             Answers answers = new Answers(Way.OURS, connection, 0);
             for (Script.Part part : Script.parse(release.source(DRIVER_SCRIPT)).statements()) {
-                differences.compare(DRIVER_SCRIPT, part.sql(), part.answer(), answers.of(part.sql()));
+                differences.compare(DRIVER_SCRIPT, part.sql(), Answers.withoutSizes(part.answer()),
+                        Answers.withoutSizes(answers.of(part.sql())));
             }
         }
         differences.assertExact();

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * One script, every driver, the bytes of one file. {@code -Drewrite=true} writes what is answered now into the file, from the
- * database in files; read the difference.
+ * One script, every driver, the bytes of one file. {@code -Drewrite=true} writes what is answered now into the file, from
+ * Avatica's driver; read the difference.
  */
 @Tag(Tier.CLUSTER)
 class SameScriptTest {
@@ -43,7 +43,8 @@ class SameScriptTest {
     }
 
     /** A cluster spreads directories over all groups of inode numbers, so its groups are numbered in the order in which they appear. */
-    private static String comparable(Way way, String text) {
+    private static String comparable(Way way, String answers) {
+        String text = way.isStock() ? answers : Answers.withoutSizes(answers);
         // Allowed: own-numbers
         if (way != Way.CLUSTER) {
             return text;
@@ -65,7 +66,7 @@ class SameScriptTest {
     private static String answers(Way way, OpenWay open, Script script) throws SQLException, IOException {
         try (Connection connection = open.connect()) {
             String answered = script.answeredBy(new Answers(way, connection, way.ordinal())::of);
-            if (way == Way.FILE && Boolean.getBoolean("rewrite")) {
+            if (way == Way.STOCK_JSON && Boolean.getBoolean("rewrite")) {
                 Files.writeString(FILE, answered);
                 return Files.readString(FILE);
             }

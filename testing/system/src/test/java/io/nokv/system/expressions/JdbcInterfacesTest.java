@@ -62,7 +62,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Calls every method of JDBC's interfaces through pgJDBC, and through NoKV's driver with {@code compatibility=postgresql}. The outcomes must be equal,
+ * Calls every method of JDBC's interfaces through pgJDBC, and through NoKV's driver. The outcomes must be equal,
  * except for the methods in {@code driver-differences.txt}. Each line of that list must still be needed.
  */
 @Tag(Tier.SYSTEM)
@@ -140,7 +140,7 @@ final class JdbcInterfacesTest {
                         + "/default?user=test&password=secret&sslmode=disable&connectTimeout=0"
                         + "&prepareThreshold=0"
                 : "jdbc:nokv://" + server.jdbcAddress()
-                        + "/default?user=test&password=secret&compatibility=postgresql");
+                        + "/default?user=test&password=secret");
     }
 
     private static ResultSet firstRow(Connection connection, String query) throws SQLException {

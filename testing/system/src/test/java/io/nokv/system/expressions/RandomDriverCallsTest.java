@@ -18,7 +18,6 @@ import java.io.Reader;
 import java.lang.reflect.InvocationTargetException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Array;
 import java.sql.Connection;
@@ -92,7 +91,6 @@ final class RandomDriverCallsTest {
     private Connection nokv;
     private Connection postgres;
     private int compared;
-    private boolean likePostgres;
     /** The zone of the calls that take a Calendar. */
     private String calendarZone = "Asia/Kolkata";
 
@@ -118,15 +116,8 @@ final class RandomDriverCallsTest {
         }
     }
 
-    private void connectLikePostgres() throws SQLException {
-        nokv.close();
-        nokv = DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress() + "/default?compatibility=postgresql");
-        likePostgres = true;
-    }
-
     @Test
-    void withThePropertyStatementsHaveTheSameEffects() throws SQLException {
-        connectLikePostgres();
+    void statementsHaveTheSameEffects() throws SQLException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("nokv.seconds", Tier.size(0, 60)));
         TestSeed.check(RandomDriverCallsTest.class, random -> {
             RandomSessionCalls calls = new RandomSessionCalls(random);
@@ -145,7 +136,6 @@ final class RandomDriverCallsTest {
     @Test
     void withThePropertyAnAbortedTransactionCannotCommit() throws SQLException {
         execute("CREATE TABLE t (n int PRIMARY KEY, parent int REFERENCES t DEFERRABLE INITIALLY DEFERRED)");
-        connectLikePostgres();
         assertEquals(Connection.TRANSACTION_READ_COMMITTED, nokv.getMetaData().getDefaultTransactionIsolation());
         nokv.setAutoCommit(false);
         RandomSessionCalls.Step failing = RandomSessionCalls
@@ -175,7 +165,6 @@ final class RandomDriverCallsTest {
 
     @Test
     void aTextCanCallFunctionsThatCommitByThemselvesBeforeItsFirstChange() throws SQLException {
-        connectLikePostgres();
         execute("CREATE TABLE t (n int)");
         String set = "SET lock_timeout = 7; ";
         String call = "SELECT count(*) FROM SNAPSHOT_SUBTREE('/')";
@@ -236,12 +225,8 @@ final class RandomDriverCallsTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void bothDriversReadAndWriteTheSameValues(boolean withProperty) throws SQLException {
-        if (withProperty) {
-            connectLikePostgres();
-        }
+    @Test
+    void bothDriversReadAndWriteTheSameValues() throws SQLException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("nokv.seconds", Tier.size(0, 60)));
         TestSeed.check(RandomDriverCallsTest.class, random -> assertDoesNotThrow(() -> {
             for (SampleType type : SampleType.ALL) {
@@ -252,12 +237,10 @@ final class RandomDriverCallsTest {
             }
             do {
                 for (Setter setter : setters(random)) {
-                    if (likePostgres) {
-                        calendarZone = ZONES.get(random.nextInt(ZONES.size()));
-                        String set = "SELECT set_config('TimeZone', '" + ZONES.get(random.nextInt(ZONES.size()))
-                                + "', false)";
-                        assertEquals(text(postgres, set), text(nokv, set));
-                    }
+                    calendarZone = ZONES.get(random.nextInt(ZONES.size()));
+                    String set = "SELECT set_config('TimeZone', '" + ZONES.get(random.nextInt(ZONES.size()))
+                            + "', false)";
+                    assertEquals(text(postgres, set), text(nokv, set));
                     compareSetter(setter);
                 }
             } while (System.nanoTime() - end < 0);
@@ -448,7 +431,7 @@ final class RandomDriverCallsTest {
         String table = '"' + "of " + setter.column + '"';
         execute("CREATE TABLE IF NOT EXISTS " + table + " (v " + setter.column + "); DELETE FROM " + table);
         for (String method : List.of("setObject", "setObject with a type", "setNull", "set with a Calendar")) {
-            if (method.endsWith("Calendar") && !(likePostgres && setter.value instanceof java.util.Date)) {
+            if (method.endsWith("Calendar") && !(setter.value instanceof java.util.Date)) {
                 continue;
             }
             compare(setter.column + " " + method + " " + setter.value.getClass().getSimpleName(),
@@ -490,9 +473,7 @@ final class RandomDriverCallsTest {
                             connection -> rows.get(connection).getObject(1, wanted));
                 }
                 compare(type + " wasNull", value, connection -> rows.get(connection).wasNull());
-                if (likePostgres) {
-                    compareExactly(type, value, rows);
-                }
+                compareExactly(type, value, rows);
             }
         }
     }
@@ -501,7 +482,7 @@ final class RandomDriverCallsTest {
         return Calendar.getInstance(TimeZone.getTimeZone(calendarZone));
     }
 
-    /** Compares the calls that agree only with {@code compatibility=postgresql}. */
+    /** Compares the getters with a Calendar, the types, and values that are bound again. */
     private void compareExactly(String type, String value, Map<Connection, ResultSet> rows) {
         for (String getter : List.of("getDate", "getTime", "getTimestamp")) {
             compare(type + " " + getter, value, connection -> ResultSet.class
@@ -524,14 +505,14 @@ final class RandomDriverCallsTest {
         String actual = outcome(call, nokv);
         compared++;
         if (!expected.startsWith(FAILED) && !expected.equals(actual)
-                && !isReleasedDifference(kind, value, actual, expected)) {
+                && !isListedDifference(kind, value, actual, expected)) {
             differences.putIfAbsent(kind.replaceAll("^(var)?char\\S*", "text") + actual.startsWith(FAILED),
                     kind + " of '" + value + "': " + actual + ", pgJDBC " + expected);
         }
     }
 
     /** Returns whether the manual lists a difference. None concerns a stored value. */
-    private boolean isReleasedDifference(String kind, String value, String actual, String expected) {
+    private boolean isListedDifference(String kind, String value, String actual, String expected) {
         // Allowed: driver-values
         if (value == null || kind.contains(" set")) {
             return false;
@@ -543,21 +524,7 @@ final class RandomDriverCallsTest {
                     : kind.matches("\\S+ get(Date|Time|Timestamp)") && (kind.matches("(interval|date|time) .*")
                             || !value.matches("\\d{4}-\\d\\d-.*|\\d\\d:.*"));
         }
-        if (likePostgres) {
-            return kind.matches("(interval|jsonb) getObject") && actual.equals("String " + value);
-        }
-        if (kind.matches("numeric get(String|CharacterStream|Bytes|BinaryStream)")) {
-            String text = new BigDecimal(value).toString();
-            return actual.equals("String " + text)
-                    || actual.equals(HexFormat.of().formatHex(text.getBytes(StandardCharsets.UTF_8)));
-        }
-        if (kind.matches("float[48] get(Object|BigDecimal|Long)")) {
-            return Double.valueOf(actual.replaceFirst(".* ", ""))
-                    .equals(Double.valueOf(expected.replaceFirst(".* ", "")));
-        }
-        return value.endsWith("infinity") || kind.matches(
-                "(bool|float[48]|time\\S*) get(String|CharacterStream|Bytes|BinaryStream)|bytea get(String|CharacterStream)")
-                || (kind.matches("(interval|jsonb) getObject") && actual.equals("String " + value));
+        return kind.matches("(interval|jsonb) getObject") && actual.equals("String " + value);
     }
 
     private static String outcome(Call call, Connection connection) {

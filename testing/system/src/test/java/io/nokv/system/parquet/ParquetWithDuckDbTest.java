@@ -87,11 +87,11 @@ class ParquetWithDuckDbTest {
     }
 
     @Test
-    void aResultHasTheSameTypesWithPgJdbcsBehavior() throws Exception {
+    void aResultHasTheTypesOfItsColumns() throws Exception {
         Path result = directory.resolve("result.parquet");
         assertEquals(0, CommandLineRun.run(
                 new Terminal(InputStream.nullInputStream(), System.out, System.out, false, false), "sql",
-                "jdbc:nokv:mem:parquet;compatibility=postgresql", "-o", result.toString(), "-e",
+                "jdbc:nokv:mem:parquet", "-o", result.toString(), "-e",
                 "SELECT true AS a, 1 AS b, 0.5::float8 AS c, ARRAY[1::int8] AS d, now() AS e, current_date AS f"));
         try (Connection connection = openDuckDb();
                 Statement duck = connection.createStatement()) {
