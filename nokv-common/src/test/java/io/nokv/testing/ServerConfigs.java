@@ -12,15 +12,14 @@ public final class ServerConfigs {
     private ServerConfigs() {}
 
     /**
-     * Writes the configuration of a server that has a project's settings and lets the system choose its ports for clients, and returns {@code file}.
+     * Writes the configuration of a server that lets the system choose its ports for clients, and returns {@code file}.
      *
      * @param settings further members, in JSON, such as {@code "trashMillis": 0}
      */
     public static Path write(Path file, Path data, List<String> settings) throws IOException {
         return Files.writeString(file,
                 """
-                        {"data": "%s", "jdbc": {"port": 0}, "postgres": {"port": 0, "mode": true}, "grpc": {"port": 0}, "http": {"port": 0},
-                         "newMounts": {"inlineBytes": 4096}%s}
+                        {"data": "%s", "jdbc": {"port": 0}, "postgres": {"port": 0}, "grpc": {"port": 0}, "http": {"port": 0}%s}
                         """
                         .formatted(data,
                                 settings.stream().map(setting -> ", " + setting).collect(Collectors.joining())));

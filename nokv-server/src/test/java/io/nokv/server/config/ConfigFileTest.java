@@ -10,6 +10,7 @@ import io.nokv.lsm.EngineOptions;
 import io.nokv.sql.avatica.MetaOptions;
 import io.nokv.sql.http.EndpointOptions;
 import io.nokv.testing.SourceTree;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,6 +18,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A configuration is taken whole or refused with the file and the field. */
 class ConfigFileTest {
@@ -246,6 +249,26 @@ class ConfigFileTest {
 
     private void write(String name, String text) throws Exception {
         Files.writeString(directory.resolve(name), text);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"postgres.mode, true, false", "postgres.defaults, true, false", "jdbc.readCommitted, true, false",
+            "newMounts.posixDefaults, true, false", "postgres.dialect, postgresql, nokv",
+            "jdbc.dialect, postgresql, nokv"})
+    void aFormerSwitchAcceptsOnlyTheOnlyBehavior(String field, String valid, String invalid, @TempDir Path folder)
+            throws IOException {
+        for (String value : List.of(valid, invalid)) {
+            Path file = Files.writeString(folder.resolve("nokv.json"), "{\"" + field.replace(".", "\": {\"") + "\": "
+                    + (field.endsWith("dialect") ? "\"" + value + "\"" : value) + "}}");
+            for (ConfigLayers layers : List.of(ConfigFile.layers(file, folder),
+                    new ConfigLayers().environment(Map.of(Schema.variable(field), value)))) {
+                String problems = String.join("\n", layers.problems());
+                assertTrue(value.equals(valid)
+                        ? problems.isEmpty()
+                        : problems.contains("\"" + field + "\" cannot be " + invalid) && problems.contains("0.10.0.md"),
+                        problems);
+            }
+        }
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The server processes of one database. Each can run the previous release or the current one. */
 final class UpgradedServers implements AutoCloseable {
@@ -26,14 +27,22 @@ final class UpgradedServers implements AutoCloseable {
         return OtherVersion.in(Release.previous().tree().toString()).nokv();
     }
 
-    /** Starts another server with further members of its configuration. Does not wait until it is ready. */
+    /** Starts another server with a project's settings, and further members of its configuration. Does not wait until it is ready. */
     void add(Jvm release, String... settings) throws IOException {
+        ServerConfigs.write(config(size()), data(size()), List.of(settings));
+        processes.add(start(size(), release, "--project-defaults"));
+    }
+
+    /** Works like {@link #add} with the defaults of the release. */
+    void addPlain(Jvm release, String... settings) throws IOException {
         ServerConfigs.write(config(size()), data(size()), List.of(settings));
         processes.add(start(size(), release));
     }
 
-    private ChildProcess start(int server, Jvm release) throws IOException {
-        return new ChildProcess(release.command("server", "--config", config(server).toString()),
+    private ChildProcess start(int server, Jvm release, String... options) throws IOException {
+        return new ChildProcess(
+                release.command(Stream.concat(Stream.of("server", "--config", config(server).toString()),
+                        Stream.of(options)).toArray(String[]::new)),
                 directory.resolve("start-" + starts++ + "-of-" + server + ".log"));
     }
 
