@@ -109,7 +109,8 @@ final class ResultColumn {
             case STRING -> rows.getString(position);
             case TIMESTAMP -> rows.getObject(position, Instant.class);
             case DATE -> rows.getObject(position, LocalDate.class);
-            case BOOLEAN, INTEGER, BIGINT, DOUBLE, DECIMAL, BINARY -> rows.getObject(position);
+            case DOUBLE -> rows.getObject(position, Double.class);
+            case BOOLEAN, INTEGER, BIGINT, DECIMAL, BINARY -> rows.getObject(position);
         };
     }
 

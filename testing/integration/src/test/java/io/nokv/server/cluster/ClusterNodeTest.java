@@ -215,7 +215,10 @@ class ClusterNodeTest {
         String replica = TestCluster.awaitReads(cluster.follower()).getReplicaJdbcAddress();
         try (Connection c = DriverManager.getConnection("jdbc:nokv://" + replica + "/" + mount);
                 Statement s = c.createStatement()) {
-            assertTrue(c.isReadOnly());
+            try (ResultSet readOnly = s.executeQuery("SHOW transaction_read_only")) {
+                assertTrue(readOnly.next());
+                assertEquals("on", readOnly.getString(1));
+            }
             SQLException refused = assertThrows(SQLException.class, () -> s.execute("DELETE FROM entries"));
             assertEquals("25006", refused.getSQLState(), refused.getMessage());
             c.setAutoCommit(false);

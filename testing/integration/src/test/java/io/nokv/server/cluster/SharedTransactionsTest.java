@@ -126,7 +126,9 @@ class SharedTransactionsTest {
                 s.execute(insert("a", "one"));
                 s.execute(insert("b", "one"));
                 assertEquals("a/one b/one", names(c));
+                s.execute("SAVEPOINT half");
                 assertEquals("23505", assertThrows(SQLException.class, () -> s.execute(HALF)).getSQLState());
+                s.execute("ROLLBACK TO half");
                 assertEquals("a/one b/one", names(c));
                 assertEquals(2, s.executeUpdate("UPDATE entries SET name = 'two' WHERE mount IN ('a', 'b')"));
                 assertEquals("a/two b/two", names(c));
@@ -156,8 +158,10 @@ class SharedTransactionsTest {
             c.setAutoCommit(false);
             s.execute(insert("a", "first"));
             assertEquals(600, s.executeUpdate(rows(0, 600)));
+            s.execute("SAVEPOINT many");
             assertEquals("23505",
                     assertThrows(SQLException.class, () -> s.executeUpdate(rows(599, 1_000))).getSQLState());
+            s.execute("ROLLBACK TO many");
             assertEquals(601, s.executeUpdate("UPDATE entries SET size = 1 WHERE mount IN ('a', 'b')"));
             c.commit();
             assertEquals(601, s.executeUpdate("DELETE FROM entries WHERE mount IN ('a', 'b') AND size = 1"));

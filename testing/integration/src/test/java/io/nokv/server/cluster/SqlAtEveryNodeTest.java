@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.jdbc.SessionStatus;
 import io.nokv.kv.cluster.ClusterKv;
 import io.nokv.proto.cluster.v1.DrainMemberRequest;
 import io.nokv.server.queue.QueueWorkers;
@@ -98,6 +99,16 @@ class SqlAtEveryNodeTest {
         return out.toString();
     }
 
+    /** Keeps the transaction usable after an error. */
+    private static String answerAtSavepoint(Statement s, String sql) throws SQLException {
+        s.execute("SAVEPOINT statement");
+        String answer = answer(s, sql);
+        if (answer(s, "SELECT 1").contains(": 25P02")) {
+            s.execute("ROLLBACK TO statement");
+        }
+        return answer;
+    }
+
     private static List<String> answers(ClusterNode node, List<String> statements) throws SQLException {
         List<String> answers = new ArrayList<>();
         try (Connection c = connect(node); Statement s = c.createStatement()) {
@@ -119,7 +130,7 @@ class SqlAtEveryNodeTest {
                         c.rollback();
                         yield sql;
                     }
-                    default -> answer(s, sql);
+                    default -> SessionStatus.of(c).inTransaction() ? answerAtSavepoint(s, sql) : answer(s, sql);
                 });
             }
         }
@@ -201,7 +212,7 @@ class SqlAtEveryNodeTest {
         }
     }
 
-    /** Also one that runs at the leader; the transaction goes on. */
+    /** Also one that runs at the leader; the transaction goes on from a savepoint. */
     @Test
     void statementsAreCancelledAndEndInTime() throws Exception {
         String endless = "SELECT count(*) FROM entries a, entries b, entries c, entries d, entries e, entries f, entries g"
@@ -211,16 +222,19 @@ class SqlAtEveryNodeTest {
             for (int i = 0; i < 40; i++) {
                 s.executeUpdate(String.format(INSERT, "e" + i));
             }
+            s.execute("SAVEPOINT before");
             s.setQueryTimeout(1);
             assertEquals("57014", assertThrows(SQLException.class, () -> s.executeQuery(endless)).getSQLState());
             s.setQueryTimeout(0);
+            s.execute("ROLLBACK TO before");
             CompletableFuture<String> state = CompletableFuture.supplyAsync(
                     () -> assertThrows(SQLException.class, () -> s.executeQuery(endless)).getSQLState());
             while (!state.isDone()) {
                 s.cancel();
             }
             assertEquals("57014", state.join());
-            assertEquals("SELECT count(*) FROM entries\nBIGINT Long 40, ", answer(s, "SELECT count(*) FROM entries"));
+            s.execute("ROLLBACK TO before");
+            assertEquals("SELECT count(*) FROM entries\nint8 Long 40, ", answer(s, "SELECT count(*) FROM entries"));
             c.rollback();
         }
     }
@@ -237,7 +251,7 @@ class SqlAtEveryNodeTest {
                     "SELECT count(*) FROM entries a, entries b, entries c, entries d WHERE a.mode + b.mode + c.mode + d.mode < 0"));
             drain(leader, true);
             Await.until("another leader", () -> cluster.leader() != leader);
-            assertTrue(query.join().endsWith("BIGINT Long 0, "), query::join);
+            assertTrue(query.join().endsWith("int8 Long 0, "), query::join);
             drain(leader, false);
             s.executeUpdate("DELETE FROM entries");
         }

@@ -32,7 +32,7 @@ class Format6Test extends ReleasedStores {
         assertEquals("new",
                 value(url, "root", "SELECT state FROM sessions WHERE began = '2026-01-02 03:04:05.123456+00'"));
         assertEquals("100", value(url, "ada", "SELECT ticket FROM boxes"));
-        assertEquals("true",
+        assertEquals("t",
                 value(url, "root", "INSERT INTO boxes VALUES (1, nextval('tickets')) RETURNING ticket > 100"));
         assertEquals("23503", assertThrows(SQLException.class,
                 () -> value(url, "root", "INSERT INTO boxes (session) VALUES (9) RETURNING 1")).getSQLState());

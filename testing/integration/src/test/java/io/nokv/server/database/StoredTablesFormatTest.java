@@ -80,7 +80,7 @@ class StoredTablesFormatTest {
         assertFails("42501", server, mount, "ada", "SELECT * FROM TABLE_USAGE()");
         assertFails("23505", server, mount, "root", "INSERT INTO boxes (path, name) VALUES ('/', 'cat')");
         assertFails("23514", server, mount, "root", "INSERT INTO boxes (path, score) VALUES ('/', 2)");
-        assertEquals(List.of("true"),
+        assertEquals(List.of("t"),
                 sql(server, mount, "root", "INSERT INTO boxes (path) VALUES ('/') RETURNING id > 2"));
         sql(server, mount, "ada", "INSERT INTO runs VALUES (0, 'after the hidden keys')");
         sql(server, mount, "ada", "ALTER TABLE runs ADD UNIQUE (n)");

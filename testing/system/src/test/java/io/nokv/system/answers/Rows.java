@@ -17,10 +17,8 @@ final class Rows {
     private static final int NAMES = 26;
     private static final int DIRECTORIES = 5;
     static final long ROOT = 1L << 24;
-    private static final Map<String, String> DEFAULTS = Map.of("BOOLEAN", "false", "VARCHAR", "''", "VARBINARY", "''",
-            "TIMESTAMP",
-            "now()");
-    private static final Map<String, String> TYPES = Map.of("VARBINARY", "BYTEA", "DOUBLE", "DOUBLE PRECISION");
+    private static final Map<String, String> DEFAULTS = Map.of("bool", "false", "varchar", "''", "text", "''", "bytea",
+            "''", "timestamptz", "now()");
 
     private static final String COMMON_COLUMNS = "parent, name, inode, type, size, mode, uid, gid, link_count, mtime";
     private static final String DECLARED_COLUMNS = "(parent bigint, name varchar, inode bigint DEFAULT 0,"
@@ -101,7 +99,7 @@ final class Rows {
                 Map<Integer, String> definitions = new TreeMap<>();
                 for (int i = 1; i <= columns.getColumnCount(); i++) {
                     String type = columns.getColumnTypeName(i);
-                    definitions.put(i, columns.getColumnName(i) + " " + TYPES.getOrDefault(type, type)
+                    definitions.put(i, columns.getColumnName(i) + " " + type
                             + (columns.isNullable(i) == ResultSetMetaData.columnNullable
                                     ? ""
                                     : " NOT NULL DEFAULT " + DEFAULTS.getOrDefault(type, "0")));
