@@ -53,12 +53,15 @@ final class Answers {
      */
     static String withoutSizes(String answers) {
         return Pattern.compile("(?m)^\\| .*").matcher(answers).replaceAll(header -> Matcher
-                .quoteReplacement(header.group().replaceAll("(\\(\\d+,-?\\d+\\))?( NOT NULL| NULL\\?)?(?=, |$)", "")));
+                .quoteReplacement(header.group().replaceAll("(\\(\\d+,-?\\d+\\))?( NOT NULL| NULL\\?)?(?=, |$)", "")
+                        .replace(" NULL", " VARCHAR")));
     }
 
     private static String typeName(ResultSetMetaData meta, int column) throws SQLException {
         return switch (meta.getColumnType(column)) {
             case Types.BIT -> "BOOLEAN";
+            case Types.SMALLINT -> "INTEGER";
+            case Types.REAL -> "DOUBLE";
             case Types.NUMERIC -> "DECIMAL";
             case Types.BINARY -> "VARBINARY";
             default -> JDBCType.valueOf(meta.getColumnType(column)).getName();

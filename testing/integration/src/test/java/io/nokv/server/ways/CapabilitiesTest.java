@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
+import java.sql.CallableStatement;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSetMetaData;
@@ -71,7 +72,6 @@ class CapabilitiesTest {
             // As in PostgreSQL, a name may start with the current database, but cannot select another one.
             Map.entry("supportsCatalogsInDataManipulation", "SELECT 1 FROM second.nokv.entries"),
             Map.entry("supportsCatalogsInTableDefinitions", "CREATE TABLE second.nokv.t (a INTEGER)"),
-            Map.entry("supportsStoredProcedures", "CALL p()"),
             Map.entry("supportsSavepoints", "SAVEPOINT s"),
             Map.entry("supportsAlterTableWithAddColumn", "ALTER TABLE altered ADD COLUMN a INTEGER"),
             Map.entry("supportsAlterTableWithDropColumn", "ALTER TABLE altered DROP COLUMN size"),
@@ -110,6 +110,9 @@ class CapabilitiesTest {
                 found.put(entry.getKey(), works(s, entry.getValue()));
             }
             assertEquals(lines(found), lines(told));
+            try (CallableStatement call = c.prepareCall("{call du('/')}")) {
+                assertTrue(call.execute() && c.getMetaData().supportsStoredProcedures());
+            }
             assertTrue(c.getMetaData().supportsSchemasInTableDefinitions());
             // Whether a table may not be its own correlation name.
             assertEquals(!works(s, "SELECT 1 FROM entries entries"),
@@ -121,15 +124,16 @@ class CapabilitiesTest {
         return capabilities.entrySet().stream().map(Object::toString).collect(Collectors.joining("\n"));
     }
 
-    /** As PostgreSQL's driver says it; tools offer to edit such columns. */
+    /** As in pgJDBC, every column is writable, so tools decide by the table which ones they offer to edit. */
     @Test
-    void columnsOfTablesAreWritableAndExpressionsAreNot() throws Exception {
+    void onlyColumnsOfTablesHaveATable() throws Exception {
         try (OpenWay open = Way.MEMORY.open(directory);
                 Connection c = open.connect();
                 Statement s = c.createStatement()) {
             ResultSetMetaData m = s.executeQuery("SELECT size AS bytes, size + 1 FROM entries").getMetaData();
             assertEquals("entries", m.getTableName(1));
-            assertEquals(List.of(true, false, false, true),
+            assertEquals("", m.getTableName(2));
+            assertEquals(List.of(true, false, true, false),
                     List.of(m.isWritable(1), m.isReadOnly(1), m.isWritable(2), m.isReadOnly(2)));
             assertEquals("", c.getMetaData().getUserName());
         }

@@ -61,7 +61,7 @@ class SameShellTest {
             // Allowed: shell-statements
             if (!part.fails()) {
                 inTransaction = sql.startsWith("BEGIN") || sql.startsWith("START TRANSACTION")
-                        || inTransaction && !sql.startsWith("COMMIT") && !sql.startsWith("ROLLBACK");
+                        || inTransaction && !sql.startsWith("COMMIT") && !sql.equals("ROLLBACK;");
                 parts.add(part);
             } else if (!inTransaction && !sql.contains("; ")) {
                 parts.add(part);

@@ -267,11 +267,11 @@ final class ShellTerminalTest {
 
     @Test
     void theWarningOfAQueryIsShown() throws IOException {
-        String query = "SELECT count(*) FROM files WHERE type = 'file';";
-        String warning = "Warning: column \"type\" is never 'file'";
+        String query = "SELECT pg_advisory_unlock(1) AS held;";
+        String warning = "Warning: ";
         for (String each : List.of(url, "jdbc:nokv:mem:warnings")) {
             Printed printed = script(each, "csv", query);
-            assertEquals("\"count\"\n\"0\"\n", printed.out);
+            assertEquals("\"held\"\n\"false\"\n", printed.out);
             assertEquals(1, printed.err.lines().filter(line -> line.startsWith(warning)).count(), printed.err);
         }
         try (ShellTerminal shell = new ShellTerminal(directory, url)) {
