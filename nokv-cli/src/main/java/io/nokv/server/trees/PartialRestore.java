@@ -28,8 +28,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param input identifies the backup and its version, so that a repeated command recognizes its own unfinished work
  * @param dialect for the views, defaults and checks that have recorded none, or null
+ * @param beforeWriting runs once the foreseeable omissions are reported, and may throw to cancel the restore
  */
-public record PartialRestore(BackupMount source, RestoreTarget target, String input, @Nullable Dialect dialect) {
+public record PartialRestore(BackupMount source, RestoreTarget target, String input, @Nullable Dialect dialect,
+        Runnable beforeWriting) {
     /** The numbers of restored entries and tables. */
     public record Counts(long entries, int tables) {}
 
@@ -54,6 +56,7 @@ public record PartialRestore(BackupMount source, RestoreTarget target, String in
             tables.add(definitions.adapted(table));
             TableCopy copy = new TableCopy(source, reader, target, tables, false);
             copy.check(input + " table");
+            beforeWriting.run();
             existing.forEach(type -> target.warn("type " + type + " is not restored, because its name exists in mount "
                     + target.mount + "; the table uses the existing type"));
             if (!source.isOriginal(target.create(source, false))) {
@@ -113,6 +116,7 @@ public record PartialRestore(BackupMount source, RestoreTarget target, String in
             files.prepare(top);
             tables.check(input);
             objects.reportOmitted();
+            beforeWriting.run();
 
             target.create(source, isWhole);
             files.adoptBlobs(top == Namespace.ROOT_INODE);

@@ -24,6 +24,7 @@ public final class RestoreTarget {
     private final ContentOptions options;
     private final Consumer<String> warnings;
     private final Set<String> unknownUsers = new TreeSet<>();
+    private boolean hasOmitted;
 
     public RestoreTarget(Namespace namespace, String mount, Consumer<String> warnings) {
         this(namespace, mount, ContentOptions.DEFAULT, warnings);
@@ -105,11 +106,18 @@ public final class RestoreTarget {
     }
 
     void leftBehind(String objects, String reason) {
+        hasOmitted = true;
         warn("not restored: " + objects + "; " + reason);
+    }
+
+    /** Returns whether a warning has named an object of the backup that the target does not get. */
+    public boolean hasOmitted() {
+        return hasOmitted;
     }
 
     void reportUnknownUsers() {
         if (!unknownUsers.isEmpty()) {
+            hasOmitted = true;
             warn("the target database lacks the users or roles " + String.join(", ", unknownUsers)
                     + "; their privileges were not restored, and their tables and views have no owner");
         }

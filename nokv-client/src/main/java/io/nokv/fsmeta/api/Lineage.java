@@ -3,7 +3,6 @@ package io.nokv.fsmeta.api;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,13 +21,6 @@ public record Lineage(List<Long> parents, long parentDirectory, boolean force) {
 
     public Lineage {
         parents = List.copyOf(parents);
-    }
-
-    /** Returns a label whose message ends with the line that names the parents. */
-    public static CommitLabel withParents(CommitLabel label, List<Long> parents) {
-        return new CommitLabel(label.name(), (label.message().isEmpty() ? "" : label.message() + "\n\n") + "Parents: "
-                + (parents.isEmpty() ? "none" : parents.stream().map(String::valueOf).collect(Collectors.joining(" "))),
-                label.author());
     }
 
     /** Returns a message without the line that names the parents. */

@@ -32,6 +32,10 @@ final class PartialRestoreArguments {
             + "superuser.")
     boolean withGrants;
 
+    @Option(names = "--allow-omitted-objects", description = "Restores a mount, a directory or a table even if some of its objects cannot be copied, "
+            + "such as labels or grants. Warnings name them.")
+    boolean allowsOmittedObjects;
+
     @Option(names = "--dialect", paramLabel = "NAME", description = "The SQL dialect, nokv or postgresql, for restored views, defaults and checks that have recorded none. Default: the default dialect of the backed-up database.")
     @Nullable
     String dialect;
@@ -46,6 +50,8 @@ final class PartialRestoreArguments {
             problem = "--as-node restores all mounts; omit --mount and --path" + (table == null ? "" : " and --table");
         } else if (dialect != null && (!isPartial() || !List.of("nokv", "postgresql").contains(dialect))) {
             problem = "--dialect must be nokv or postgresql, and requires --mount or --table";
+        } else if (allowsOmittedObjects && !isPartial()) {
+            problem = "--allow-omitted-objects requires --mount, --path or --table; a whole database is restored with all its objects";
         } else if (table != null && (path != null || to != null)) {
             problem = "--table restores a table under its own name; omit --path and --to";
         } else if (!isPartial() && (to != null || toMount != null || withGrants || hasAddress)) {

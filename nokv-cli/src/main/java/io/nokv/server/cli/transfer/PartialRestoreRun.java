@@ -109,24 +109,35 @@ record PartialRestoreRun(Terminal terminal, PartialRestoreArguments part, Namesp
         ContentOptions options = ContentOptions.DEFAULT.withS3(s3.settings());
         try (OpenNamespace open = where.openOrCreate();
                 MountContents contents = MountContents.open(source.namespace(), mount(), options)) {
-            PartialRestore restore = new PartialRestore(source,
-                    new RestoreTarget(open.namespace(), into, options, this::warn),
-                    mount() + " " + moment, part.dialect == null ? null : Dialect.valueOf(part.dialect.toUpperCase(Locale.ROOT)));
+            RestoreTarget target = new RestoreTarget(open.namespace(), into, options, this::warn);
+            PartialRestore restore = new PartialRestore(source, target, mount() + " " + moment,
+                    part.dialect == null ? null : Dialect.valueOf(part.dialect.toUpperCase(Locale.ROOT)),
+                    () -> requireNoOmission(target, "nothing was restored, because the restore would omit the objects"
+                            + " that the warnings name; to restore the rest, pass --allow-omitted-objects"));
             if (part.table != null) {
                 terminal.out()
                         .println("restored table " + restore.table(part.table, part.withGrants) + " in mount " + into
                                 + " from the backup of " + moment);
-                return;
+            } else {
+                PartialRestore.Counts counts = restore.tree(contents, fromPath, toPath, part.withGrants);
+                terminal.out().println(String.format(Locale.ROOT,
+                        "restored %s in mount %s from the backup of %s: %,d entries", to, into, moment,
+                        counts.entries()));
+                if (counts.tables() > 0) {
+                    terminal.out().println(String.format(Locale.ROOT, "restored %,d %s in mount %s", counts.tables(),
+                            OwnedKind.TABLE.noun(counts.tables()), into));
+                }
             }
-            PartialRestore.Counts counts = restore.tree(contents, fromPath, toPath, part.withGrants);
-            terminal.out().println(String.format(Locale.ROOT,
-                    "restored %s in mount %s from the backup of %s: %,d entries", to, into, moment, counts.entries()));
-            if (counts.tables() > 0) {
-                terminal.out().println(String.format(Locale.ROOT, "restored %,d %s in mount %s", counts.tables(),
-                        OwnedKind.TABLE.noun(counts.tables()), into));
-            }
+            requireNoOmission(target, "the restore has omitted the objects that the warnings name, and has copied"
+                    + " everything else; create those objects again, or accept that with --allow-omitted-objects");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    private void requireNoOmission(RestoreTarget target, String message) {
+        if (target.hasOmitted() && !part.allowsOmittedObjects) {
+            throw new CommandFailure(ExitCode.FAILED, message);
         }
     }
 

@@ -128,7 +128,9 @@ public record ClusterSummary(boolean serves, long answering, long needed, boolea
 
     /** Names the nodes of each release, if the nodes that answer do not all run the same one. */
     private static <I> Optional<String> mixedReleases(Map<I, Node> nodes) {
-        Map<String, List<I>> byRelease = new TreeMap<>();
+        // The length comes first, so that 0.9.0 precedes 0.10.0.
+        Map<String, List<I>> byRelease = new TreeMap<>(
+                Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
         nodes.forEach((id, node) -> {
             if (node != null && !node.getVersion().isEmpty()) {
                 byRelease.computeIfAbsent(node.getVersion(), _ -> new ArrayList<>()).add(id);

@@ -82,12 +82,12 @@ class ClusterSummaryTest {
 
     @Test
     void theNodesOfEachReleaseAreNamedDuringAnUpgrade() {
-        Node old = FOLLOWS.toBuilder().setVersion("0.8.0").build();
-        Node upgraded = FOLLOWS.toBuilder().setVersion("0.9.0").build();
+        Node old = FOLLOWS.toBuilder().setVersion("0.9.0").build();
+        Node upgraded = FOLLOWS.toBuilder().setVersion("0.10.0").build();
         ListRegionsResponse regions = ListRegionsResponse.getDefaultInstance();
         Map<Integer, Node> nodes = new TreeMap<>(Map.of(1, upgraded, 2, old, 3, old));
         nodes.put(4, null);
-        assertEquals(List.of("The nodes run different releases: 0.8.0 on [2, 3], 0.9.0 on [1]."),
+        assertEquals(List.of("The nodes run different releases: 0.9.0 on [2, 3], 0.10.0 on [1]."),
                 ClusterSummary.findings(nodes, regions, List.of()));
         nodes.putAll(Map.of(2, upgraded, 3, upgraded));
         assertEquals(List.of(), ClusterSummary.findings(nodes, regions, List.of()));

@@ -308,7 +308,7 @@ final class PartialRestoreTest {
                     MountRestore.AddIndex.class)) {
                 String mount = "after" + last.getSimpleName();
                 Consumer<Namespace> run = to -> new PartialRestore(source, new RestoreTarget(to, mount, _ -> {}),
-                        "input", null).tree(contents, root, root, false);
+                        "input", null, () -> {}).tree(contents, root, root, false);
                 assertThrows(NamespaceException.class, () -> run.accept(disconnectedAfter(last)));
                 run.accept(namespace);
                 assertEquals(sql("ml", INODES, BOXES, "SELECT * FROM split"),
