@@ -25,6 +25,7 @@ public final class RestoreTarget {
     private final Consumer<String> warnings;
     private final Set<String> unknownUsers = new TreeSet<>();
     private boolean hasOmitted;
+    private boolean isUnused;
 
     public RestoreTarget(Namespace namespace, String mount, Consumer<String> warnings) {
         this(namespace, mount, ContentOptions.DEFAULT, warnings);
@@ -47,8 +48,16 @@ public final class RestoreTarget {
         }
     }
 
+    /** Declares that the database was created for this restore. Its first mount then counts as a new one. */
+    public void setUnused() {
+        isUnused = true;
+    }
+
+    /** Returns the mount if it has existed before the restore. */
     Optional<Mount> find() {
-        return namespace.mounts().stream().filter(other -> other.name().equals(mount)).findFirst();
+        return isUnused
+                ? Optional.empty()
+                : namespace.mounts().stream().filter(other -> other.name().equals(mount)).findFirst();
     }
 
     /** Returns the mount, and registers it if necessary. A new mount gets the options of the original, and an existing one keeps its own. */

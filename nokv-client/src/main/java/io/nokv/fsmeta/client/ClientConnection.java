@@ -52,7 +52,8 @@ final class ClientConnection {
     private final AtomicBoolean closed;
     private final RetryPolicy policy;
 
-    ClientConnection(NamespaceClientOptions options, List<ClientInterceptor> interceptors, boolean runsOnCallers) {
+    ClientConnection(NamespaceClientOptions options, List<ClientInterceptor> interceptors, boolean runsOnCallers,
+            boolean checksRelease) {
         this.options = options;
         idSalt = new SecureRandom().longs(2).toArray();
         closed = new AtomicBoolean();
@@ -73,9 +74,8 @@ final class ClientConnection {
                 : new LeaderRouter(channel, new LeaderConnections(options, hint -> connectTo(hint, all)));
         retries = new RetryScheduler(loop, channel, ServerList.describe(options.host(), options.port()),
                 options.maxAttempts(), failover, System::nanoTime);
-        transport = new ReleaseCheck(
-                options.pipelined() ? new PipelineTransport(channel, loop) : new UnaryTransport(channel), channel,
-                retries.target());
+        Transport calls = options.pipelined() ? new PipelineTransport(channel, loop) : new UnaryTransport(channel);
+        transport = checksRelease ? new ReleaseCheck(calls, channel, retries.target()) : calls;
         retries.through(transport);
         watches = new WatchLines(retries);
         transfers = new TransferChannels(options.host(),

@@ -37,12 +37,21 @@ public final class NamespaceClient
 
     /** Creates a client, which connects on its first call. */
     public static NamespaceClient connect(NamespaceClientOptions options) {
-        return new NamespaceClient(new ClientConnection(options, List.of(), false));
+        return new NamespaceClient(new ClientConnection(options, List.of(), false, true));
     }
 
     /** Creates a client whose gRPC calls pass through {@code interceptor}, for headers and tracing. */
     public static NamespaceClient connect(NamespaceClientOptions options, ClientInterceptor interceptor) {
-        return new NamespaceClient(new ClientConnection(options, List.of(interceptor), false));
+        return new NamespaceClient(new ClientConnection(options, List.of(interceptor), false, true));
+    }
+
+    /**
+     * Creates the client with which a server forwards calls to another server of its database. It does not check the
+     * release of that server, because the storage format decides which releases run together. The port for such calls
+     * may also lack {@code GetCapabilities}.
+     */
+    public static NamespaceClient connectToPeer(NamespaceClientOptions options, ClientInterceptor interceptor) {
+        return new NamespaceClient(new ClientConnection(options, List.of(interceptor), false, false));
     }
 
     /**
@@ -50,7 +59,7 @@ public final class NamespaceClient
      * another thread. In return, the client shares no thread with others, and watch events can be 4 ms late.
      */
     public static NamespaceClient connectForSerialCalls(NamespaceClientOptions options) {
-        return new NamespaceClient(new ClientConnection(options, List.of(), true));
+        return new NamespaceClient(new ClientConnection(options, List.of(), true, true));
     }
 
     /** Creates a client with the default options. */

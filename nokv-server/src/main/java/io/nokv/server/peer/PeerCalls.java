@@ -92,7 +92,7 @@ final class PeerCalls implements Leaders, AutoCloseable {
             throw new NamespaceException(Reason.CLOSED, "the server is stopping");
         }
         return clients.computeIfAbsent(server.id(),
-                id -> NamespaceClient.connect(
+                id -> NamespaceClient.connectToPeer(
                         NamespaceClientOptions.of(server.host(), server.port()).withLeaderRouting(false)
                                 .withCredentials(credentials).withMaxAttempts(1).withDeadline(DEADLINE),
                         ServerIdHeader.to(id)));

@@ -19,6 +19,7 @@ import io.nokv.server.cli.support.NamespaceArguments;
 import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.OpenNamespace;
 import io.nokv.server.cli.support.Terminal;
+import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.trees.PartialRestore;
@@ -106,10 +107,15 @@ record PartialRestoreRun(Terminal terminal, PartialRestoreArguments part, Namesp
         String into = part.toMount == null ? mount() : part.toMount;
         String to = part.to == null ? path() : part.to;
         byte[] toPath = NamespacePath.bytes(to);
+        boolean isNew = where.address() == null && (where.dataGiven() || !where.config().store().isElsewhere())
+                && DataDirectory.isVacant(where.dataDirectory());
         ContentOptions options = ContentOptions.DEFAULT.withS3(s3.settings());
         try (OpenNamespace open = where.openOrCreate();
                 MountContents contents = MountContents.open(source.namespace(), mount(), options)) {
             RestoreTarget target = new RestoreTarget(open.namespace(), into, options, this::warn);
+            if (isNew) {
+                target.setUnused();
+            }
             PartialRestore restore = new PartialRestore(source, target, mount() + " " + moment,
                     part.dialect == null ? null : Dialect.valueOf(part.dialect.toUpperCase(Locale.ROOT)),
                     () -> requireNoOmission(target, "nothing was restored, because the restore would omit the objects"

@@ -162,7 +162,7 @@ public final class Nodes implements Peers {
 
     private NamespaceClient client(String address, Duration deadline) {
         InetSocketAddress to = ClusterSection.parse("address", address);
-        return NamespaceClient.connect(NamespaceClientOptions.of(to.getHostString(), to.getPort())
+        return NamespaceClient.connectToPeer(NamespaceClientOptions.of(to.getHostString(), to.getPort())
                 .withCredentials(credentials).withMaxAttempts(1).withLeaderRouting(false).withDeadline(deadline)
                 .withMaxRequestBytes(MAX_MESSAGE_BYTES), header);
     }

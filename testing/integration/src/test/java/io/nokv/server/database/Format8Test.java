@@ -56,6 +56,6 @@ class Format8Test extends ReleasedStores {
         assertEquals(isRestored ? BlobMove.Store.NONE : Format8Recipe.MOVE_TARGET, move.target());
         assertEquals(1, root.contents().listBlobs(SERVED, "").referenced().size());
         assertEquals("true", value(url, "root", "SELECT omits_link_changes::text FROM nokv.journals"));
-        assertEquals("re2", value(url, "root", "SHOW nokv.regex_rules"));
+        assertEquals("on", value(url, "root", "SHOW nokv.postgres_mode"));
     }
 }

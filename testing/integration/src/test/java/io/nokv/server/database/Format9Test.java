@@ -14,13 +14,18 @@ import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.Xattr;
+import io.nokv.server.cli.UserShell;
+import io.nokv.server.releases.ReleasedDefinitions;
 import io.nokv.testing.Tier;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -60,6 +65,24 @@ class Format9Test extends ReleasedStores {
             assertTrue(before.startsWith(SHARED + ":/ben") ? isNoWider(before, now) : before.equals(now),
                     before + " has become " + now);
         }
+    }
+
+    @Test
+    void aMountKeepsItsOptionsInANewDatabase(@TempDir Path scratch) throws IOException, SQLException {
+        UserShell shell = UserShell.at(scratch);
+        DataDirectoryRecipe.unpack(fixture + "-backup", shell.cd("backup").directory());
+        String restore = "restore ./backup --mount " + SHARED + " --to-mount " + MOUNT + " --data ";
+        shell.fails(1, "nothing was restored", restore + "rejected");
+        assertEquals(List.of("0"), count(shell.file("rejected")));
+        shell.ok(restore + "partial --allow-omitted-objects");
+        assertEquals(List.of("8"), count(shell.file("partial")));
+        try (Database database = Database.open(shell.file("partial"), DatabaseOptions.defaults())) {
+            assertEquals(Set.of(), database.namespace().mount(MOUNT).options());
+        }
+    }
+
+    private static List<String> count(Path data) throws SQLException {
+        return ReleasedDefinitions.run("jdbc:nokv:file:" + data, List.of("SELECT count(*) FROM files"));
     }
 
     private static boolean isNoWider(String before, String now) {

@@ -3,9 +3,11 @@ package io.nokv.server.database;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.releases.ReleasedDefinitions;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +29,7 @@ final class StampedBackupsTest {
         CapturedRun.of("restore", backup.toString(), "--data", data.toString()).expect(0);
         assertEquals(9, DataDirectory.formatOf(data));
         // The stamp covers the rows of views.
-        assertEquals("120", ReleasedStores.value("jdbc:nokv:file:" + data, "root", "SELECT n FROM frame"));
+        assertEquals(List.of("120"), ReleasedDefinitions.run("jdbc:nokv:file:" + data, List.of("SELECT n FROM frame")));
         CapturedRun.of("fsck", "--data", data.toString()).expect(0);
     }
 }

@@ -111,7 +111,7 @@ final class StormCluster implements AutoCloseable {
                 : "\"address\": \"" + nodeAddresses().get(node) + "\", \"join\": [" + others + "]";
         Files.writeString(config(node),
                 """
-                        {"data": "%s", "jdbc": {"port": %d}, "http": {"port": %d}, "postgres": {"port": %d}, "grpc": {"port": %d},
+                        {"data": "%s", "jdbc": {"port": %d}, "http": {"port": %d}, "postgres": {"port": %d, "mode": true}, "grpc": {"port": %d},
                          "cluster": {"replaceAfterMillis": 2000, %s}}
                         """
                         .formatted(data(node), jdbcPorts.get(node), ports.get(3 * NODES + node),

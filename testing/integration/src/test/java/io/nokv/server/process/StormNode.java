@@ -1,6 +1,5 @@
 package io.nokv.server.process;
 
-import io.nokv.base.port.Clock;
 import io.nokv.server.cluster.ClusterNode;
 import io.nokv.server.cluster.DirectoryDeployment;
 import io.nokv.server.cluster.SteppedClock;
@@ -58,19 +57,8 @@ final class StormNode {
         ProxySelector.setDefault(new EverythingOver(Integer.parseInt(arguments[2])));
         NokvConfig config = ConfigFile.find(Path.of(arguments[0]), Path.of(""));
         Logger.getLogger("").addHandler(new ConsoleHandler());
-        AutoCloseable server;
-        ClusterNode node;
-        try {
-            ServerSupervisor supervisor = DirectoryDeployment.start(Path.of(config.data()), config, clock);
-            server = supervisor;
-            node = ClusterNode.of(supervisor);
-        } catch (NoClassDefFoundError e) {
-            // Releases 0.2.0 and 0.3.0 reopen their database after a full disk in another class.
-            Class<?> older = Class.forName("io.nokv.server.cluster.GrowingServer");
-            server = (AutoCloseable) older.getMethod("start", Path.class, NokvConfig.class, Clock.class).invoke(null,
-                    Path.of(config.data()), config, clock);
-            node = (ClusterNode) older.getMethod("node").invoke(server);
-        }
+        ServerSupervisor server = DirectoryDeployment.start(Path.of(config.data()), config, clock);
+        ClusterNode node = ClusterNode.of(server);
         System.out.println("ready jdbc=" + node.jdbcAddress() + " grpc=" + node.grpcAddress());
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = in.readLine(); line != null; line = in.readLine()) {

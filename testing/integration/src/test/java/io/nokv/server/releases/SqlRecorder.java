@@ -67,17 +67,29 @@ final class SqlRecorder {
         if (!isNew) {
             return List.of();
         }
-        List<Step> second = run(driver, script.with(first));
+        // Without a dropped statement, the later ones can have other results.
+        for (List<Step> steps = first;;) {
+            List<Step> stable = stableSteps(steps, run(driver, script.with(steps)));
+            if (stable.size() == steps.size() || independent) {
+                return script.with(stable).lines();
+            }
+            steps = run(driver, script.with(stable));
+        }
+    }
+
+    /** Returns the steps with equal results in two runs, and the success of those with other results. */
+    private static List<Step> stableSteps(List<Step> first, List<Step> second) {
         List<Step> stable = new ArrayList<>();
         for (int i = 0; i < first.size(); i++) {
             Step step = second.get(i);
-            if (step.equals(first.get(i))) {
+            boolean isError = step.answer().startsWith("!");
+            if (step.equals(first.get(i)) && (!isError || PROMISED_ERROR.matcher(step.answer()).matches())) {
                 stable.add(step);
-            } else if (!step.answer().startsWith("!")) {
+            } else if (!isError) {
                 stable.add(new Step(step.sql(), SqlAnswers.SUCCESS));
             }
         }
-        return script.with(stable).lines();
+        return stable;
     }
 
     /**

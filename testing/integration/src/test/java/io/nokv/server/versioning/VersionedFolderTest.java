@@ -14,6 +14,7 @@ import io.nokv.server.database.DataDirectoryRecipe;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -225,7 +227,10 @@ class VersionedFolderTest {
                     ((FileTime) found.get("ctime")).to(NANOSECONDS), name);
             state = state.replaceFirst("(?s)\0.\\d+ \\d+ \\d+ \\d+ " + name, "\0" + (char) stamp.length() + stamp);
         }
-        Files.writeString(file, state, ISO_8859_1);
+        ByteBuffer bytes = ByteBuffer.wrap(state.getBytes(ISO_8859_1));
+        CRC32 checksum = new CRC32();
+        checksum.update(bytes.array(), 0, bytes.limit() - Long.BYTES);
+        Files.write(file, bytes.putLong(bytes.limit() - Long.BYTES, checksum.getValue()).array());
         Files.setPosixFilePermissions(states, PosixFilePermissions.fromString("rwx------"));
     }
 }
