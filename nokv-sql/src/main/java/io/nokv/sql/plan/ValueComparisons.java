@@ -10,21 +10,28 @@ import io.nokv.sql.parse.FunctionOperator;
 import io.nokv.sql.plan.rel.Volatility;
 import io.nokv.sql.relation.ComparedValues;
 import io.nokv.sql.relation.ComparedValues.Domain;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Correlate;
+import org.apache.calcite.rel.core.CorrelationId;
 import org.apache.calcite.rel.core.Filter;
 import org.apache.calcite.rel.core.Join;
 import org.apache.calcite.rel.core.Project;
+import org.apache.calcite.rel.core.SetOp;
 import org.apache.calcite.rel.core.Sort;
 import org.apache.calcite.rel.core.TableFunctionScan;
 import org.apache.calcite.rel.core.TableScan;
 import org.apache.calcite.rel.logical.LogicalAggregate;
 import org.apache.calcite.rel.logical.LogicalSnapshot;
+import org.apache.calcite.rel.type.RelDataTypeField;
 import org.apache.calcite.rex.RexCall;
+import org.apache.calcite.rex.RexCorrelVariable;
 import org.apache.calcite.rex.RexDynamicParam;
+import org.apache.calcite.rex.RexFieldAccess;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
@@ -34,18 +41,24 @@ import org.apache.calcite.util.NlsString;
 import org.apache.calcite.util.Sarg;
 import org.jspecify.annotations.Nullable;
 
-/** The search of a converted query for its {@link ComparedValues}. It follows a column through subqueries, views and joins. */
+/** The search of a converted query for its {@link ComparedValues}. It follows a column through subqueries, views, joins and set operations. */
 final class ValueComparisons {
     private static final Set<SqlKind> EQUALITIES = Set.of(SqlKind.EQUALS, SqlKind.NOT_EQUALS, SqlKind.SEARCH,
             SqlKind.IS_DISTINCT_FROM, SqlKind.IS_NOT_DISTINCT_FROM);
 
     private final ComparedValues found;
+    /** The nodes whose input rows the correlated subqueries read. */
+    private final Map<CorrelationId, RelNode> outerQueries = new HashMap<>();
 
     ValueComparisons(ComparedValues found) {
         this.found = found;
     }
 
     void search(RelNode query) {
+        Volatility.walk(query, node -> {
+            node.getVariablesSet().forEach(variable -> outerQueries.put(variable, node));
+            return true;
+        }, _ -> {});
         Volatility.walk(query, node -> {
             Volatility.walk(node, node::equals, expression -> inspect(node, expression));
             return true;
@@ -93,13 +106,25 @@ final class ValueComparisons {
     }
 
     /** Returns the values that an expression of a node can have, or null if they are unknown. */
-    private static @Nullable Domain domain(RelNode node, RexNode expression) {
-        return SqlTypeUtil.inCharFamily(expression.getType()) && unwrapped(expression) instanceof RexInputRef field
-                ? ofInputs(node, field.getIndex())
-                : null;
+    private @Nullable Domain domain(RelNode node, RexNode expression) {
+        if (!SqlTypeUtil.inCharFamily(expression.getType())) {
+            return null;
+        }
+        return switch (unwrapped(expression)) {
+            case RexInputRef field -> ofInputs(node, field.getIndex());
+            case RexFieldAccess field when field.getReferenceExpr() instanceof RexCorrelVariable row ->
+                ofOuterRow(outerQueries.get(row.id), field.getField());
+            default -> null;
+        };
     }
 
-    private static @Nullable Domain ofInputs(RelNode node, int field) {
+    private @Nullable Domain ofOuterRow(@Nullable RelNode outer, RelDataTypeField field) {
+        Domain domain = outer == null ? null : ofInputs(outer, field.getIndex());
+        // The row of a correlation can have fewer fields than the inputs.
+        return domain != null && domain.column().equalsIgnoreCase(field.getName()) ? domain : null;
+    }
+
+    private @Nullable Domain ofInputs(RelNode node, int field) {
         int rest = field;
         for (RelNode input : node.getInputs()) {
             if (rest < input.getRowType().getFieldCount()) {
@@ -110,10 +135,15 @@ final class ValueComparisons {
         return null;
     }
 
-    private static @Nullable Domain ofField(RelNode rel, int field) {
+    private @Nullable Domain ofField(RelNode rel, int field) {
         return switch (rel) {
             case Project project -> domain(rel, project.getProjects().get(field));
             case Filter _,Join _,Correlate _,Sort _,LogicalSnapshot _,SameRows _ -> ofInputs(rel, field);
+            case SetOp set -> {
+                List<@Nullable Domain> domains = set.getInputs().stream().map(input -> ofField(input, field)).distinct()
+                        .toList();
+                yield domains.size() == 1 ? domains.getFirst() : null;
+            }
             case LogicalAggregate groups when field < groups.getGroupCount() ->
                 ofInputs(rel, groups.getGroupSet().nth(field));
             case TableScan scan -> {

@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests of transactions that request no isolation level, and so move to the latest version when they take a lock. */
+/** Tests of the version that a transaction reads after it has taken a lock, or has run DDL. */
 final class AdvancingTransactionsTest {
-    private final SqlUnderTest sql = SqlUnderTest.openEarlier(TestStore.KV);
+    private final SqlUnderTest sql = SqlUnderTest.open(TestStore.KV);
     private final SqlSession a = sql.openSession();
     private final SqlSession b = sql.openSession();
 
@@ -60,18 +60,6 @@ final class AdvancingTransactionsTest {
     }
 
     @Tag(Tier.SYSTEM)
-    @ParameterizedTest
-    @ValueSource(strings = {"UPDATE parent SET k = 1", "DELETE FROM parent"})
-    void aPlainWriteOfAnUnchangedRowKeepsTheVersion(String write) {
-        all(a, "BEGIN; SELECT k FROM parent FOR UPDATE");
-        all(b, "BEGIN");
-        CompletableFuture<String> waiting = blocked(b, write + " RETURNING k");
-        all(a, "INSERT INTO t VALUES (2, 2); COMMIT");
-        assertEquals("1", result(waiting));
-        assertEquals("1", run(b, "SELECT count(*) FROM t"));
-    }
-
-    @Tag(Tier.SYSTEM)
     @Test
     void aLockDoesNotAdvanceRepeatableRead() {
         all(a, "BEGIN; SELECT k FROM parent FOR UPDATE");
@@ -85,11 +73,9 @@ final class AdvancingTransactionsTest {
     @ParameterizedTest
     @ValueSource(strings = {"DROP TABLE t", "TRUNCATE t", "ALTER TABLE t DROP v", "ALTER TABLE t RENAME TO old",
             "ALTER TABLE t ALTER v TYPE int USING 0", "SELECT k FROM parent FOR UPDATE; TABLE t; DROP TABLE t",
-            "SELECT pg_advisory_xact_lock(1); TRUNCATE t", "CREATE INDEX ON t (v); DROP TABLE t",
-            "SELECT k FROM parent FOR UPDATE; DELETE FROM t",
-            "ALTER TABLE t ADD z int; MERGE INTO t USING parent ON true WHEN MATCHED THEN DELETE"})
+            "SELECT pg_advisory_xact_lock(1); TRUNCATE t"})
     void rowsThatACopyHasMissedAreNotDropped(String statements) {
-        all(a, "BEGIN; TABLE parent");
+        all(a, "BEGIN ISOLATION LEVEL REPEATABLE READ; TABLE parent");
         all(b, "INSERT INTO t VALUES (2, 2)");
         String script = "CREATE TABLE u AS SELECT * FROM t;" + statements;
         int last = script.lastIndexOf(';');
@@ -101,7 +87,7 @@ final class AdvancingTransactionsTest {
 
     @Test
     void aColumnThatAnUpdateHasCopiedInPartIsNotDropped() {
-        all(a, "ALTER TABLE t ADD w int; BEGIN; TABLE parent");
+        all(a, "ALTER TABLE t ADD w int; BEGIN ISOLATION LEVEL REPEATABLE READ; TABLE parent");
         all(b, "INSERT INTO t VALUES (2, 2)");
         all(a, "UPDATE t SET w = v");
         assertEquals("40001", run(a, "ALTER TABLE t DROP v"));
@@ -109,7 +95,7 @@ final class AdvancingTransactionsTest {
 
     @Test
     void aTableThatHasReplacedTheCopiedOneIsNotDropped() {
-        all(a, "BEGIN; CREATE TABLE u AS SELECT * FROM t");
+        all(a, "BEGIN ISOLATION LEVEL REPEATABLE READ; CREATE TABLE u AS SELECT * FROM t");
         all(b, "DROP TABLE t; CREATE TABLE t AS SELECT 2 AS k");
         assertEquals("40001", run(a, "DROP TABLE t"));
     }
@@ -120,7 +106,7 @@ final class AdvancingTransactionsTest {
             "SELECT k FROM parent FOR UPDATE; UPDATE t SET v = 3; ALTER TABLE t DROP v; DROP TABLE t",
             "CREATE TABLE u AS SELECT * FROM t; DELETE FROM t",
             "TABLE t; SELECT k FROM t FOR UPDATE; CREATE TABLE u AS SELECT * FROM t; DELETE FROM t"})
-    void otherDefinitionsAdvancePastAConcurrentWrite(String statements) {
+    void readCommittedAdvancesPastAConcurrentWrite(String statements) {
         all(a, "BEGIN; TABLE parent");
         all(b, "INSERT INTO t VALUES (2, 2)");
         all(a, statements + "; COMMIT");

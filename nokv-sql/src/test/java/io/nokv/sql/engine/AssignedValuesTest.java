@@ -3,6 +3,7 @@ package io.nokv.sql.engine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.sql.type.Dialect;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -50,10 +51,11 @@ final class AssignedValuesTest {
 
     @Test
     void anAverageIsRoundedOnceAndDoesNotOverflow() {
-        sql.update("SET nokv.dialect = nokv");
-        assertEquals(0.9, sql.value("SELECT avg(x) FROM unnest('{0,1,1,1,1,1,1,1,1,1}'::numeric[]) x"));
-        assertEquals(0.2, sql.value("SELECT avg(x) FROM (VALUES (0.1), (0.2), (0.3)) v(x)"));
-        assertEquals(List.of("1.0E308|0.0"),
-                sql.lines("SELECT avg(x), var_pop(x) FROM (VALUES (1e308), (1e308)) v(x)"));
+        assertEquals(List.of(List.of(0.9)),
+                sql.rowsIn(Dialect.NOKV, "SELECT avg(x) FROM unnest('{0,1,1,1,1,1,1,1,1,1}'::numeric[]) x"));
+        assertEquals(List.of(List.of(0.2)),
+                sql.rowsIn(Dialect.NOKV, "SELECT avg(x) FROM (VALUES (0.1), (0.2), (0.3)) v(x)"));
+        assertEquals(List.of(List.of(1e308, 0.0)),
+                sql.rowsIn(Dialect.NOKV, "SELECT avg(x), var_pop(x) FROM (VALUES (1e308), (1e308)) v(x)"));
     }
 }

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlSession;
+import io.nokv.sql.type.Dialect;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
@@ -20,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class BoundViewsTest extends DefinitionFixture {
     @BeforeEach
     void createTables() {
-        enable();
         execute("CREATE TABLE t (k int PRIMARY KEY, a int, spare int)", "INSERT INTO t VALUES (1, 10, 0), (2, 20, 0)",
                 "CREATE TABLE u (k int, b int)", "INSERT INTO u VALUES (1, 7)");
     }
@@ -104,19 +105,21 @@ final class BoundViewsTest extends DefinitionFixture {
     @CsvSource({"VIEW, float8", "VIEW, text", "TEMP VIEW, numeric"})
     void aReplacementWithAnotherTypeNeverShowsTheOldRows(String kind, String type) {
         execute("CREATE " + kind + " v AS SELECT a FROM t", "CREATE TABLE fresh AS SELECT 5::" + type + " AS a",
-                "ALTER TABLE t RENAME TO former", "ALTER TABLE fresh RENAME TO t");
-        fails("42703", "TABLE v");
-        noticed("view v depends");
-        execute("ALTER TABLE t RENAME TO fresh");
+                "ALTER TABLE t RENAME TO former");
+        fails("2BP01", "ALTER TABLE fresh RENAME TO t");
         check("10 20", "TABLE v");
-        execute("ALTER TABLE fresh RENAME TO t", "ALTER TABLE t ALTER a TYPE int USING a::int");
+        execute("ALTER TABLE fresh ALTER a TYPE int USING a::int", "ALTER TABLE fresh RENAME TO t");
         check("5", "TABLE v");
     }
 
     @Test
-    void aDropWithoutCascadeWarnsAndTheViewWaitsForItsColumns() {
-        execute("CREATE VIEW v AS SELECT k FROM t WHERE k IN (SELECT k FROM u)", "DROP TABLE u");
-        noticed("view v depends");
+    void aViewThatAnEarlierReleaseHasBrokenWaitsForItsColumns() {
+        execute("CREATE VIEW v AS SELECT k FROM t WHERE k IN (SELECT k FROM u)");
+        try (NamespaceTxn txn = sql.fs.namespace().begin()) {
+            txn.tables("m").drop(txn.tables("m").find("u"));
+            txn.commit();
+        }
+        execute("DROP TABLE IF EXISTS u");
         fails("42P01", "TABLE v");
         execute("CREATE TABLE u AS SELECT 2 AS other");
         fails("42703", "TABLE v");
@@ -124,6 +127,37 @@ final class BoundViewsTest extends DefinitionFixture {
         fails("42703", "SELECT pg_get_viewdef('public.v'::regclass)");
         execute("ALTER TABLE u RENAME other TO k");
         check("2", "TABLE v");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"VIEW", "TEMP VIEW"})
+    void aDropUnderAViewNeedsCascade(String kind) {
+        execute("CREATE TYPE e AS ENUM ('x')", "CREATE SEQUENCE s", "CREATE VIEW below AS SELECT b FROM u",
+                "CREATE " + kind + " v AS SELECT a, b, 'x'::e AS label, is_called FROM t, below, s");
+        for (String statement : List.of("DROP TABLE t", "DROP TABLE IF EXISTS u RESTRICT", "DROP VIEW below",
+                "DROP TYPE e", "DROP SEQUENCE s", "ALTER TABLE t DROP a", "ALTER TABLE t DROP a, ADD a int")) {
+            fails("2BP01", statement);
+            check("10|7|x|false 20|7|x|false", "TABLE v");
+        }
+        fails("0A000", "ALTER TABLE t ALTER a TYPE text");
+        execute("ALTER TABLE t DROP spare", "DROP VIEW v", "DROP TABLE t");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TABLE", "TEMP TABLE"})
+    void aCopyKeepsTheLimitsOfItsColumns(String kind) {
+        execute("CREATE TABLE a (n numeric(6, 2), s varchar(2), c char(3), i timestamp(0), l varchar(2)[], x text)",
+                "INSERT INTO a VALUES (1.5, 'ab', 'a', '2026-01-01', '{a}', 'x')",
+                "CREATE " + kind + " b AS SELECT *, n + 1 AS sum, x::varchar(5) AS cut FROM a");
+        check("numeric(6,2), character varying(2), character(3), timestamp(0) without time zone,"
+                + " character varying(2)[], text, numeric, character varying(5)",
+                "SELECT string_agg(format_type(atttypid, atttypmod), ', ' ORDER BY attnum) FROM pg_attribute"
+                        + " WHERE attrelid = 'b'::regclass AND attnum > 0");
+        check("1.50|a  ", "SELECT n, c FROM b");
+        check("1.24", "UPDATE b SET n = 1.235 RETURNING n");
+        fails("22001", "UPDATE b SET s = 'abc'");
+        fails("22003", "UPDATE b SET n = 10000");
+        assertEquals(List.of(), notices);
     }
 
     @Test
@@ -153,23 +187,6 @@ final class BoundViewsTest extends DefinitionFixture {
         noticed("another user's view");
         login("root");
         check("10 20", "TABLE secret");
-    }
-
-    @Test
-    void onlyASuperuserChoosesTheRulesOfRegularExpressionsForNewSessions() {
-        String choose = "ALTER SYSTEM SET nokv.regex_rules = ";
-        execute("CREATE USER root SUPERUSER", "CREATE USER ada", "GRANT SELECT ON MOUNT m TO ada",
-                "CREATE VIEW v AS SELECT 'é' ~ '\\w' AS found");
-        login("ada");
-        fails("42501", choose + "re2");
-        login("root");
-        List.of("perl", "DEFAULT", "re2, dialect").forEach(value -> fails("22023", choose + value));
-        fails("55P02", "SET nokv.regex_rules = re2");
-        execute(choose + "re2");
-        check("true", "TABLE v");
-        login("root");
-        execute("RESET ALL");
-        check("false", "TABLE v");
     }
 
     @Test
@@ -203,21 +220,21 @@ final class BoundViewsTest extends DefinitionFixture {
         check("true", "SELECT i = now() FROM clock");
     }
 
-    @ParameterizedTest
-    @CsvSource({"nokv, postgresql", "postgresql, nokv"})
-    void aViewKeepsItsDialect(String ofView, String ofReader) {
+    @Test
+    void aViewKeepsItsDialect() {
         execute("CREATE TABLE d AS SELECT 'ßx'::text AS s, 5::float8 AS f, 7::bigint AS n, DATE '2026-02-01' AS day");
         for (String value : List.of("s LIKE '%\\x%'", "(extract(month FROM day) + 2) / 3", "upper(s)", "f::text",
                 "avg(n)", "sum(n)", "avg(n) OVER ()", "1e0 / 3",
-                "concat(n > 1)", "day + interval '1 day'", "(SELECT stddev(k) FROM t)",
+                "concat(n > 1)", "day + interval '1 day'", "(SELECT stddev(k) FROM (VALUES (1), (2)) t (k))",
                 "sum(DISTINCT n) FILTER (WHERE n > 1) / 2", "0.1::real + f")) {
-            execute("SET nokv.dialect = " + ofView, "DROP VIEW IF EXISTS v",
-                    "CREATE VIEW v AS SELECT " + value + " AS x FROM d");
-            String expected = rows("TABLE v");
-            execute("SET nokv.dialect = " + ofReader);
+            String row = "(SELECT 'ßx'::text AS s, 5::float8 AS f, 7::bigint AS n, DATE '2026-02-01' AS day) d";
+            String expected = SqlUnderTest
+                    .line(sql.rowsIn(Dialect.NOKV, "SELECT " + value + " FROM " + row).getFirst());
+            execute("DROP VIEW IF EXISTS v",
+                    "CREATE VIEW v AS /* nokv.dialect=nokv */ SELECT " + value + " AS x FROM d");
             assertEquals(expected, rows("SELECT DISTINCT x FROM v, u WHERE x IS NOT NULL"), value);
         }
-        execute("CREATE VIEW w AS SELECT s, upper(s) AS x, f, f::text AS y FROM d", "SET nokv.dialect = " + ofView);
+        execute("CREATE VIEW w AS /* nokv.dialect=nokv */ SELECT s, upper(s) AS x, f, f::text AS y FROM d");
         check("false|false", "SELECT x = upper(s), y = f::text FROM w");
     }
 
@@ -272,13 +289,13 @@ final class BoundViewsTest extends DefinitionFixture {
     void aMigrationRecreatesAViewAndItsTableInOneTransaction() {
         execute("CREATE VIEW v AS SELECT a FROM t", "BEGIN", "ALTER TABLE t RENAME a TO x", "DROP VIEW v",
                 "ALTER TABLE t ALTER x TYPE text", "CREATE VIEW v AS SELECT x FROM t",
-                "CREATE TABLE n AS SELECT 'new'::text AS x", "DROP TABLE t", "ALTER TABLE n RENAME TO t",
+                "CREATE TABLE n AS SELECT 'new'::text AS x", "ALTER TABLE t RENAME TO old",
+                "ALTER TABLE n RENAME TO t", "DROP TABLE old",
                 "ALTER TABLE t RENAME x TO y", "COMMIT",
                 "CREATE TEMP TABLE own AS SELECT 1 AS p, 2 AS q", "CREATE TEMP VIEW w AS SELECT p FROM own",
                 "ALTER TABLE own RENAME p TO r", "ALTER TABLE own RENAME q TO p");
         check("new|1", "SELECT * FROM v, w");
-        execute("DROP TABLE own", "CREATE TEMP TABLE own AS SELECT 3 AS other, 4 AS r");
-        check("4", "TABLE w");
+        fails("2BP01", "DROP TABLE own");
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.type.Dialect;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -17,16 +18,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Numbers and intervals in both dialects. The two sessions share one plan cache. */
+/** Numbers and intervals in the dialect of sessions, and in that of old stored definitions. Both share one plan cache. */
 final class DialectTest {
     private static SqlUnderTest sql;
-    private static SqlSession postgres;
 
     @BeforeAll
     static void open() {
-        sql = SqlUnderTest.openEarlier(TestStore.REFERENCE);
-        postgres = sql.openSession();
-        sql.update(postgres, "SET nokv.dialect = postgresql");
+        sql = SqlUnderTest.open(TestStore.REFERENCE);
         sql.update(
                 """
                         INSERT INTO entries (parent, name, size, uid, mtime) VALUES (INODE_OF('/'), 'a', 1, 1, '2026-04-03 00:00:00'),
@@ -35,16 +33,15 @@ final class DialectTest {
 
     @AfterAll
     static void close() {
-        postgres.close();
         sql.close();
     }
 
     /** Returns the column types and the rows in PostgreSQL's text, or the SQLSTATE. */
-    private static String run(SqlSession session, String query, Object... parameters) {
+    private static String run(Dialect dialect, String query, Object... parameters) {
         try {
-            List<Column.Type> types = session.prepare("SELECT " + query).columns().stream().map(Column::type).toList();
+            List<Column.Type> types = sql.prepareIn(dialect, "SELECT " + query).columns().stream().map(Column::type).toList();
             return types.stream().distinct().map(Column.Type::name).collect(Collectors.joining(",")) + " "
-                    + sql.rows(session, "SELECT " + query, parameters).stream()
+                    + sql.rowsIn(dialect, "SELECT " + query, parameters).stream()
                             .flatMap(row -> IntStream.range(0, row.size())
                                     .mapToObj(i -> DataTypes.of(types.get(i)).format(row.get(i), ZoneOffset.UTC)))
                             .collect(Collectors.joining(","));
@@ -90,8 +87,8 @@ final class DialectTest {
             mtime + 1 FROM entries; 42883
             """)
     void bothDialectsGivePostgresResult(String query, String expected) {
-        assertEquals(expected, run(sql.session, query));
-        assertEquals(expected, run(postgres, query));
+        assertEquals(expected, run(Dialect.NOKV, query));
+        assertEquals(expected, run(Dialect.POSTGRESQL, query));
     }
 
     @ParameterizedTest
@@ -118,52 +115,50 @@ final class DialectTest {
             TIMESTAMPTZ '2026-01-01 00:00:00Z' AT TIME ZONE 'Asia/Tokyo'; TIMESTAMP 2026-01-01 09:00:00+00; LOCAL_TIMESTAMP 2026-01-01 09:00:00
             'a'::char(3) || 'b', upper('ß'), concat(true); VARCHAR a  b,SS,true; VARCHAR ab,ß,t
             1 UNION ALL SELECT '2'; VARCHAR 1,2; INTEGER 1,2
-            current_setting('nokv.dialect'); TEXT nokv; TEXT postgresql
             """)
-    void theSettingSelectsPostgresResult(String query, String byDefault, String asPostgres) {
-        assertEquals(byDefault, run(sql.session, query));
-        assertEquals(asPostgres, run(postgres, query));
+    void theDialectsDiffer(String query, String asStored, String asPostgres) {
+        assertEquals(asStored, run(Dialect.NOKV, query));
+        assertEquals(asPostgres, run(Dialect.POSTGRESQL, query));
     }
 
     @Test
     void formsThatPostgresLacksKeepTheirResults() {
-        assertEquals("BIGINT 5097601000000000", run(sql.session,
+        assertEquals("BIGINT 5097601000000000", run(Dialect.NOKV,
                 "TIMESTAMPDIFF(NANOSECOND, TIMESTAMP '2026-01-01 00:00:00', TIMESTAMP '2026-03-01 00:00:01.5')"));
-        assertEquals("BOOLEAN t,t,t", run(sql.session, "CAST(x'010203' AS BINARY(5)) = x'0102030000', "
+        assertEquals("BOOLEAN t,t,t", run(Dialect.NOKV, "CAST(x'010203' AS BINARY(5)) = x'0102030000', "
                 + "CAST(x'010203' AS BINARY(2)) = x'010203', CAST(x'01' AS VARBINARY(2)) = x'01'"));
-        assertEquals("BOOLEAN t,t", run(sql.session, "pi = pi(), CAST(1.5 AS INTERVAL) = INTERVAL '1.5 seconds'"));
+        assertEquals("BOOLEAN t,t", run(Dialect.NOKV, "pi = pi(), CAST(1.5 AS INTERVAL) = INTERVAL '1.5 seconds'"));
     }
 
     @Test
     void aSeriesTakesComputedFractions() {
         assertEquals("BIGINT 2",
-                run(sql.session, "max(g) FROM generate_series(1, (SELECT sum(size) / 4 FROM entries)) g"));
+                run(Dialect.NOKV, "max(g) FROM generate_series(1, (SELECT sum(size) / 4 FROM entries)) g"));
         assertEquals("BIGINT 3",
-                run(sql.session, "min(g) FROM generate_series(5, (SELECT sum(size) / 4 FROM entries), -1) g"));
-        assertEquals("DECIMAL 4.5", run(sql.session,
+                run(Dialect.NOKV, "min(g) FROM generate_series(5, (SELECT sum(size) / 4 FROM entries), -1) g"));
+        assertEquals("DECIMAL 4.5", run(Dialect.NOKV,
                 "round(max(g), 1) FROM (SELECT sum(size) / 4 AS n FROM entries) t, generate_series(t.n, 5) g"));
-        assertEquals("BIGINT 3", run(sql.session, "max(g) FROM generate_series(floor(sqrt(5)), 3) g"));
+        assertEquals("BIGINT 3", run(Dialect.NOKV, "max(g) FROM generate_series(floor(sqrt(5)), 3) g"));
     }
 
     @Test
     void comparisonsConvertAsPostgresDoes() {
-        assertEquals("BOOLEAN f", run(postgres, "2147483647 IN ('0'::float4, 2147483647)"));
-        assertEquals("BOOLEAN t", run(postgres, "'ab '::bpchar BETWEEN ? AND 'ab '::bpchar", "ab "));
+        assertEquals("BOOLEAN f", run(Dialect.POSTGRESQL, "2147483647 IN ('0'::float4, 2147483647)"));
+        assertEquals("BOOLEAN t", run(Dialect.POSTGRESQL, "'ab '::bpchar BETWEEN ? AND 'ab '::bpchar", "ab "));
     }
 
     @Test
     void aParameterCanBeAnInterval() {
-        assertEquals("VARCHAR c", run(sql.session, "name FROM entries WHERE mtime + ? < '2026-01-01'", "6 months"));
-        assertEquals("INTERVAL 1 day 02:00:00", run(sql.session, "?::interval", "1 day 2 hours"));
+        assertEquals("VARCHAR c", run(Dialect.NOKV, "name FROM entries WHERE mtime + ? < '2026-01-01'", "6 months"));
+        assertEquals("INTERVAL 1 day 02:00:00", run(Dialect.NOKV, "?::interval", "1 day 2 hours"));
     }
 
     @Test
     void aLocalTimestampIsWrittenInTheSessionsZone() {
         try (SqlSession tokyo = sql.openSession()) {
-            sql.update(tokyo, "SET nokv.dialect = postgresql");
             sql.update(tokyo, "SET TIME ZONE 'Asia/Tokyo'");
             sql.update(tokyo, "UPDATE entries SET atime = TIMESTAMP '2026-01-01 09:00:00' WHERE name = 'a'");
         }
-        assertEquals("TIMESTAMP 2026-01-01 00:00:00+00", run(postgres, "atime FROM entries WHERE name = 'a'"));
+        assertEquals("TIMESTAMP 2026-01-01 00:00:00+00", run(Dialect.POSTGRESQL, "atime FROM entries WHERE name = 'a'"));
     }
 }

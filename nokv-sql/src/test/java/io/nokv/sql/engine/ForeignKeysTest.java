@@ -15,12 +15,10 @@ import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlSession;
-import io.nokv.sql.setting.SettingRegistry;
 import io.nokv.testing.Tier;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -37,15 +35,14 @@ final class ForeignKeysTest {
     private static final String REPEATABLE_READ = "BEGIN ISOLATION LEVEL REPEATABLE READ";
 
     /** The changes of all parents are large enough to be staged. */
-    private final SqlUnderTest sql = SqlUnderTest.earlier(
+    private final SqlUnderTest sql = new SqlUnderTest(
             NamespaceUnderTest.open(ports -> TestStore.openStaging(ports, 150)));
     private final List<SqlSession> sessions = new ArrayList<>();
     private final SqlSession a = open(sql.engine, "tester");
     private final SqlSession b = open(sql.engine, "tester");
 
     private SqlSession open(SqlEngine engine, String user) {
-        sessions.add(engine.open(new SqlEngine.SessionOptions(NamespaceUnderTest.MOUNT, user, user, ZoneOffset.UTC)
-                .withDefaults(Map.of(SettingRegistry.READ_COMMITTED, "on"))));
+        sessions.add(engine.open(new SqlEngine.SessionOptions(NamespaceUnderTest.MOUNT, user, user, ZoneOffset.UTC)));
         return sessions.getLast();
     }
 
@@ -67,7 +64,7 @@ final class ForeignKeysTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"BEGIN", READ_COMMITTED, REPEATABLE_READ})
+    @ValueSource(strings = {READ_COMMITTED, REPEATABLE_READ})
     void childrenConflictNeitherWithEachOtherNorWithOtherColumnsOfTheParent(String begin) {
         succeed(a, begin, "INSERT INTO c VALUES (1, 1)");
         succeed(b, begin, "UPDATE p SET n = 1, id = 1 WHERE id = 1", "INSERT INTO c VALUES (2, 1)");
@@ -79,7 +76,7 @@ final class ForeignKeysTest {
 
     @Test
     void anEqualKeyInAnotherFormCascades() {
-        succeed(a, "SET nokv.dialect = postgresql", "CREATE TABLE points (x float8, y numeric, PRIMARY KEY (x, y))",
+        succeed(a,  "CREATE TABLE points (x float8, y numeric, PRIMARY KEY (x, y))",
                 "CREATE TABLE marks (x float8, y numeric, FOREIGN KEY (x, y) REFERENCES points ON UPDATE CASCADE)",
                 "CREATE TABLE pins (x float8, y numeric, FOREIGN KEY (x, y) REFERENCES points)",
                 "INSERT INTO points VALUES ('-0', 1.0)", "INSERT INTO marks SELECT * FROM points",
@@ -92,7 +89,7 @@ final class ForeignKeysTest {
 
     /** A large deletion does not lock its guards, so only the commits protect the children. */
     @ParameterizedTest
-    @ValueSource(strings = {"BEGIN", READ_COMMITTED, REPEATABLE_READ})
+    @ValueSource(strings = {READ_COMMITTED, REPEATABLE_READ})
     void withoutLocksTheSecondCommitFails(String begin) {
         for (boolean childFirst : List.of(true, false)) {
             succeed(a, "DELETE FROM c", begin, "INSERT INTO c SELECT id, id FROM p");
@@ -103,7 +100,7 @@ final class ForeignKeysTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"BEGIN", READ_COMMITTED, REPEATABLE_READ})
+    @ValueSource(strings = {READ_COMMITTED, REPEATABLE_READ})
     void aDeferredCheckNoticesAParentThatWasDeletedMeanwhile(String begin) {
         succeed(a, begin, "SET CONSTRAINTS ALL DEFERRED", "INSERT INTO c VALUES (1, 1)");
         succeed(b, "DELETE FROM p WHERE id = 1");
@@ -137,7 +134,6 @@ final class ForeignKeysTest {
 
     @Test
     void keysCanBeEnumsAndMicroseconds() {
-        sql.fs.namespace().enablePostgresMode();
         SqlSession session = open(sql.engine, "tester");
         succeed(session, "CREATE TYPE stage AS ENUM ('new', 'done')",
                 "CREATE TABLE runs (s stage, t timestamp, PRIMARY KEY (s, t))",

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A statement does not silently read or remove another object than the one that its user means. */
 final class IntendedObjectsTest extends DefinitionFixture {
@@ -15,15 +13,11 @@ final class IntendedObjectsTest extends DefinitionFixture {
                 "GRANT ALL ON DIRECTORY '/d' TO ada", "GRANT SELECT ON MOUNT m TO bob");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aWritersViewDoesNotReplaceABuiltInTableForOthers(boolean inPostgresMode) {
-        if (inPostgresMode) {
-            enable();
-        }
+    @Test
+    void aWritersViewDoesNotReplaceABuiltInTableForOthers() {
         createUsers();
-        createUnboundView("audit", "SELECT count(*) FROM changes WHERE operation = 'FORGED'");
-        String forged = "SELECT count(*) FROM %s WHERE operation = 'FORGED'";
+        createUnboundView("audit", "SELECT count(*) FROM changes WHERE upper(operation) = 'FORGED'");
+        String forged = "SELECT count(*) FROM %s WHERE upper(operation) = 'FORGED'";
         login("ada");
         execute("CREATE VIEW changes AS SELECT 'FORGED' AS operation", "GRANT SELECT ON changes TO PUBLIC");
         check("1", forged.formatted("changes"));
@@ -40,7 +34,6 @@ final class IntendedObjectsTest extends DefinitionFixture {
 
     @Test
     void anApplicationsTableKeepsWorkingForItsUsers() {
-        enable();
         createUsers();
         execute("GRANT CREATE ON MOUNT m TO ada");
         login("ada");
@@ -57,7 +50,6 @@ final class IntendedObjectsTest extends DefinitionFixture {
 
     @Test
     void dropAndTruncateSpareWhatPostgresSpares() {
-        enable();
         execute("CREATE TABLE \"Users\" AS SELECT 1 AS k, 2 AS \"teamId\"",
                 "CREATE UNIQUE INDEX \"ByKey\" ON users (k)", "CREATE VIEW \"All\" AS TABLE users",
                 "CREATE TYPE \"Role\" AS ENUM ('a')",
@@ -78,7 +70,6 @@ final class IntendedObjectsTest extends DefinitionFixture {
 
     @Test
     void mountsCanBeChangedWithoutItsSchemaUnlessAUsersTableHasTheName() {
-        enable();
         execute("INSERT INTO mounts (mount) VALUES ('second')", "CREATE TABLE mounts (mount text)",
                 "INSERT INTO mounts (mount) VALUES ('own')");
         check("m second", "SELECT mount FROM nokv.mounts");
@@ -88,7 +79,6 @@ final class IntendedObjectsTest extends DefinitionFixture {
 
     @Test
     void allTablesIncludesViews() {
-        enable();
         createUsers();
         execute("CREATE VIEW v AS SELECT 1", "GRANT SELECT ON ALL TABLES IN SCHEMA public TO ada, bob",
                 "REVOKE ALL ON ALL TABLES IN SCHEMA public FROM bob");
@@ -100,7 +90,6 @@ final class IntendedObjectsTest extends DefinitionFixture {
 
     @Test
     void aBuiltInTableDoesNotSilentlyStandInForAHiddenOne() {
-        enable();
         createUsers();
         execute("CREATE TABLE sessions AS SELECT 1 AS n");
         for (String reader : List.of("ada", "bob")) {

@@ -100,25 +100,24 @@ final class KeywordNamesTest {
 
     @Test
     void aBuiltInTableIsNotTakenForTheUsersOwn() {
-        try (SqlUnderTest earlier = SqlUnderTest.openEarlier(TestStore.KV)) {
-            earlier.update("CREATE TABLE t (k int)");
-            for (String name : earlier.lines("SELECT relname FROM pg_class WHERE relnamespace = 'nokv'::regnamespace"
-                    + " AND relkind IN ('r', 'v') AND relname <> 't' UNION VALUES ('public.files'), ('\"Files\"')")) {
-                if (Catalog.yields(name)) {
-                    // The statement creates the user's own table, as in release 0.7.0.
-                    earlier.update("CREATE TABLE IF NOT EXISTS " + name + " (own text)");
-                    assertEquals(1, earlier.update("INSERT INTO " + name + " (own) VALUES ('a')"));
+        try (SqlUnderTest own = SqlUnderTest.open(TestStore.KV)) {
+            own.update("CREATE TABLE t (k int)");
+            for (String name : own.lines("SELECT relname FROM pg_class WHERE relnamespace = 'nokv'::regnamespace"
+                    + " AND relkind IN ('r', 'v') UNION VALUES ('public.files'), ('\"Files\"')")) {
+                if (Catalog.isShareable(name)) {
+                    own.update("CREATE TABLE IF NOT EXISTS " + name + " (own text)");
+                    assertEquals(1, own.update("INSERT INTO " + name + " (own) VALUES ('a')"));
                     continue;
                 }
-                assertEquals("42P07", earlier.state("CREATE TABLE IF NOT EXISTS " + name + " (path text)"), name);
-                assertEquals("42P07", earlier.state("CREATE TABLE IF NOT EXISTS " + name + " AS SELECT 1 AS k"), name);
+                assertEquals("42P07", own.state("CREATE TABLE IF NOT EXISTS " + name + " (path text)"), name);
+                assertEquals("42P07", own.state("CREATE TABLE IF NOT EXISTS " + name + " AS SELECT 1 AS k"), name);
             }
-            assertEquals("42P07", earlier.state("CREATE UNIQUE INDEX IF NOT EXISTS files ON t (k)"));
-            assertEquals("42P07", earlier.state("CREATE OR REPLACE VIEW files AS SELECT 1 AS k"));
-            assertEquals("42P07", earlier.state("ALTER TABLE IF EXISTS t RENAME TO files"));
-            assertEquals("0A000", earlier.state("ALTER TABLE IF EXISTS files ADD IF NOT EXISTS path text"));
-            assertEquals("0A000", earlier.state("DROP TABLE IF EXISTS files"));
-            assertEquals(0, earlier.update("CREATE TABLE IF NOT EXISTS t (other text)"));
+            assertEquals("42P07", own.state("CREATE UNIQUE INDEX IF NOT EXISTS files ON t (k)"));
+            assertEquals("42P07", own.state("CREATE OR REPLACE VIEW files AS SELECT 1 AS k"));
+            assertEquals("42P07", own.state("ALTER TABLE IF EXISTS t RENAME TO files"));
+            assertEquals("0A000", own.state("ALTER TABLE IF EXISTS files ADD IF NOT EXISTS path text"));
+            assertEquals("0A000", own.state("DROP TABLE IF EXISTS files"));
+            assertEquals(0, own.update("CREATE TABLE IF NOT EXISTS t (other text)"));
         }
     }
 }

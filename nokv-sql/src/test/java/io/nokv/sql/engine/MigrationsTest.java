@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 final class MigrationsTest extends DefinitionFixture {
     @BeforeEach
     void createTable() {
-        enable();
         execute("CREATE TABLE t (k serial PRIMARY KEY, n int CHECK (n < '9'))", "INSERT INTO t (n) VALUES (1)");
     }
 

@@ -55,10 +55,6 @@ public final class ProbedEngine implements SqlEngine {
         namespace.registerMount(MOUNT);
     }
 
-    public void enablePostgresMode() {
-        namespace.enablePostgresMode();
-    }
-
     /** Returns the committed size of a file in the root directory, or -1 if it does not exist. */
     public long sizeOf(String name) {
         return number("SELECT coalesce(max(size), -1) FROM files WHERE name = ?", List.of(name));

@@ -118,8 +118,7 @@ class RandomEffectsTest {
         TestSeed.check(RandomEffectsTest.class, random -> {
             int count = 0;
             do {
-                try (SqlUnderTest sql = new SqlUnderTest(TestStore.KV.namespace(),
-                        count == 0 || random.nextBoolean())) {
+                try (SqlUnderTest sql = SqlUnderTest.open(TestStore.KV)) {
                     List.of("CREATE TABLE s (k int PRIMARY KEY, ok int, p text, a bigint, b bigint)",
                             "CREATE TABLE t (id int PRIMARY KEY, v int)", "CREATE TEMP SEQUENCE q",
                             "INSERT INTO nokv.journals (retention_ms) VALUES (1000000000)",

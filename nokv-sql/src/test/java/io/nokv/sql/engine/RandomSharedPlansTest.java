@@ -14,12 +14,11 @@ import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 /**
  * Random combinations of a position, a column type and constants have the same outcome with and without shared plans, while the types of the columns
- * change. {@code -Dnokv.statements} is their number in each dialect.
+ * change. {@code -Dnokv.statements} is their number.
  */
 @Tag(Tier.SYSTEM)
 final class RandomSharedPlansTest {
@@ -60,13 +59,10 @@ final class RandomSharedPlansTest {
 
     private final Random random = new Random(RunSeed.get());
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void sameOutcomes(boolean isPostgresMode) {
+    @Test
+    void sameOutcomes() {
         List<String> differences = new ArrayList<>();
         try (SqlUnderTest sql = SqlUnderTest.open(TestStore.KV)) {
-            if (isPostgresMode) {
-            }
             try (PlanModes modes = new PlanModes(sql, sql::openSession)) {
                 modes.inBoth("SET TIME ZONE 'Asia/Tokyo'");
                 sql.update(modes.sharing, "CREATE TYPE mood AS ENUM ('b', 'a')");

@@ -33,7 +33,7 @@ final class RowLocksTest {
     private static final String QUEUE = "SELECT name FROM entries WHERE parent = INODE_OF('/q') ORDER BY name";
     private static final String FREE = QUEUE + " FOR UPDATE SKIP LOCKED";
     private static final long STATEMENT = 7;
-    private static final SqlUnderTest SQL = SqlUnderTest.openEarlier(TestStore.KV);
+    private static final SqlUnderTest SQL = SqlUnderTest.open(TestStore.KV);
 
     private final SqlSession a = SQL.openSession();
     private final SqlSession b = SQL.openSession();
@@ -323,7 +323,7 @@ final class RowLocksTest {
     @Test
     @Tag(Tier.SYSTEM)
     void aLockNeedsThePosixPermissionToChangeItsRow() {
-        try (SqlUnderTest sql = SqlUnderTest.openEarlier(TestStore.KV)) {
+        try (SqlUnderTest sql = SqlUnderTest.open(TestStore.KV)) {
             Stream.of("""
                     INSERT INTO files (path, type, mode, uid) VALUES ('/open', 'DIRECTORY', 511, 0),
                         ('/sticky', 'DIRECTORY', 1023, 0), ('/private', 'FILE', 384, 0), ('/readable', 'FILE', 420, 0),
@@ -363,7 +363,7 @@ final class RowLocksTest {
 
     @Test
     void aLockNeedsTheRightToChangeItsRow() {
-        try (SqlUnderTest sql = SqlUnderTest.openEarlier(TestStore.KV)) {
+        try (SqlUnderTest sql = SqlUnderTest.open(TestStore.KV)) {
             Stream.of("INSERT INTO files (path) VALUES ('/q/1'), ('/read/1'), ('/secret/1')",
                     "CREATE USER root SUPERUSER", "CREATE USER ann", "GRANT ALL ON DIRECTORY '/q' TO ann",
                     "GRANT SELECT ON DIRECTORY '/read' TO ann").forEach(sql::update);

@@ -127,10 +127,8 @@ final class SchemaChangesTest {
 
     @Test
     void eachCheckKeepsTheDialectOfItsDefinition() {
-        assertEquals(DONE, run(b, "SET nokv.dialect = nokv"));
-        assertEquals(DONE, run(a, "SET nokv.dialect = postgresql"));
         assertEquals(DONE, run(a, "CREATE TABLE t (s text CHECK (s LIKE 'a\\_'), u text)"));
-        assertEquals(DONE, run(b, "ALTER TABLE t ADD CHECK (u LIKE 'a\\_')"));
+        assertEquals(DONE, run(b, "ALTER TABLE t ADD CHECK (/* nokv.dialect=nokv */ u LIKE 'a\\_')"));
         for (SqlSession writer : List.of(a, b)) {
             assertEquals("changed 1", run(writer, "INSERT INTO t VALUES ('a_', 'a\\b')"));
             assertEquals("23514", run(writer, "UPDATE t SET s = u"));
@@ -152,11 +150,10 @@ final class SchemaChangesTest {
 
     @Test
     void eachDefaultKeepsTheDialectOfItsDefinition() {
-        assertEquals(DONE, run(b, "SET nokv.dialect = nokv"));
-        assertEquals(DONE, run(a, "SET nokv.dialect = postgresql"));
         assertEquals(DONE, run(a, "CREATE TABLE t (k int, p text DEFAULT upper('ß'),"
                 + " r text DEFAULT concat(true, gen_random_uuid()))"));
-        assertEquals(DONE, run(b, "ALTER TABLE t ADD n text DEFAULT upper('ß')"));
+        assertEquals("0A000", run(b, "ALTER TABLE t ADD n text DEFAULT /* nokv.dialect=nokv */ upper('ß')"));
+        assertEquals(DONE, run(b, "ALTER TABLE t ADD n text, ALTER n SET DEFAULT /* nokv.dialect=nokv */ upper('ß')"));
         assertEquals(DONE, run(b, "CREATE TABLE u (LIKE t INCLUDING DEFAULTS)"));
         for (SqlSession writer : List.of(a, b)) {
             assertEquals("changed 2", run(writer, "INSERT INTO t (k) VALUES (1), (2)"));

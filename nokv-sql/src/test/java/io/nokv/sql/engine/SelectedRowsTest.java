@@ -42,7 +42,7 @@ final class SelectedRowsTest {
 
     @BeforeEach
     void open() {
-        sql = SqlUnderTest.earlier(switch (store) {
+        sql = new SqlUnderTest(switch (store) {
             case "staged" -> NamespaceUnderTest.open(ports -> TestStore.openStaging(ports, 1));
             case "postgres" -> TestStore.POSTGRES.namespace();
             default -> TestStore.KV.namespace();

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What depends on the session's zone. The answers are PostgreSQL's for timestamptz, but for the offset it always shows. */
 final class SessionZoneTest {
-    private final SqlUnderTest sql = SqlUnderTest.openEarlier(TestStore.REFERENCE);
+    private final SqlUnderTest sql = SqlUnderTest.open(TestStore.REFERENCE);
 
     @AfterEach
     void close() {

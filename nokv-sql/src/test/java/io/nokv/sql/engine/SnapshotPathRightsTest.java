@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 class SnapshotPathRightsTest extends DefinitionFixture {
     @Test
     void aDirectoryFromAHiddenPlaceShowsItsPresentPath() {
-        enable();
         execute("INSERT INTO files (path) VALUES ('/secret/a/f'), ('/secret/b/f'), ('/open/old/c/f')",
                 "CREATE USER root SUPERUSER", "CREATE USER ann", "GRANT ALL ON DIRECTORY '/open' TO ann");
         check("3", "SELECT count(*) FROM files f, LATERAL SNAPSHOT_SUBTREE(f.path, label => f.name, fixed => true) s"

@@ -20,10 +20,8 @@ final class SpecialTimesTest {
         sql.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"nokv", "postgresql"})
-    void aCachedPlanFollowsTheClockAndTheZone(String dialect) {
-        sql.update("SET nokv.dialect = " + dialect);
+    @Test
+    void aCachedPlanFollowsTheClockAndTheZone() {
         String query = "SELECT 'today'::date::text, lower('TOMORROW')::date::text, CAST(? AS date)::text,"
                 + " to_char(TIMESTAMP 'yesterday 10:30', 'MM-DD HH24:MI'), 'now'::timestamptz = now()";
         assertEquals(List.of("2026-01-01|2026-01-02|2025-12-31|12-31 10:30|true"), sql.lines(query, "Yesterday"));

@@ -11,6 +11,7 @@ import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
+import io.nokv.sql.type.Dialect;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.Parameter;
@@ -31,6 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Scripts in {@code src/test/resources/sql}: a statement that ends with ';', then what it answers: rows behind "> ", the
  * count of a change behind "= ", a failure behind "! ". EXPLAIN makes plans part of the scripts. Every script begins with
  * the tree of {@link #plantTree}. {@code -Drewrite=true} writes the present answers into the scripts; read the diff.
+ * <p>
+ * The queries of {@code legacy.iq} also run in the dialect of old stored definitions, whose answer follows in comments if it differs.
  */
 @Tag(Tier.SYSTEM_CASES)
 @ParameterizedClass
@@ -42,6 +46,7 @@ final class SqlScriptTest {
 
     private static final Path SCRIPTS = SourceTree.resolve("nokv-sql/src/test/resources/sql");
 
+    private static final String IN_NOKV = "# in the dialect nokv: ";
     /** Versions count the milliseconds of the tests' clock, which stands, in their upper bits; the rest is the store's own. */
     private static final Pattern VERSION = Pattern
             .compile("\\b" + (ManualClock.START_MILLIS << 18) / 100_000_000 + "\\d{8}\\b");
@@ -63,7 +68,8 @@ final class SqlScriptTest {
             plantTree(sql.fs);
             StringBuilder statement = new StringBuilder();
             for (String line : wanted.lines().toList()) {
-                if (line.startsWith("> ") || line.equals(">") || line.startsWith("! ") || line.startsWith("= ")) {
+                if (line.startsWith("> ") || line.equals(">") || line.startsWith("! ") || line.startsWith("= ")
+                        || line.startsWith(IN_NOKV)) {
                     continue;
                 }
                 actual.append(line).append('\n');
@@ -74,6 +80,14 @@ final class SqlScriptTest {
                 if (line.stripTrailing().endsWith(";")) {
                     List<String> answered = answer(sql, sql.session, statement.toString());
                     answered.forEach(each -> actual.append(each).append('\n'));
+                    if (script.equals("legacy.iq") && statement.toString().startsWith("SELECT")
+                            && !statement.toString().contains("CLONE_SUBTREE")) {
+                        List<String> stored = answer(
+                                () -> sql.run(sql.session, sql.prepareIn(Dialect.NOKV, statement.toString())));
+                        if (!stored.equals(answered)) {
+                            stored.forEach(each -> actual.append(IN_NOKV).append(each).append('\n'));
+                        }
+                    }
                     // The other session does not have the temporary tables.
                     if (!script.equals("temporary.iq")) {
                         sameWithoutRewriting(sql, plain, statement.toString(), answered);
@@ -94,7 +108,11 @@ final class SqlScriptTest {
     }
 
     private static List<String> answer(SqlUnderTest sql, SqlSession in, String statement) {
-        try (SqlResult result = sql.run(in, statement)) {
+        return answer(() -> sql.run(in, statement));
+    }
+
+    private static List<String> answer(Supplier<SqlResult> execution) {
+        try (SqlResult result = execution.get()) {
             if (result.updateCount() >= 0) {
                 return List.of("= " + result.updateCount());
             }

@@ -13,14 +13,16 @@ import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
+import io.nokv.sql.catalog.TempDefinitions;
+import io.nokv.sql.relation.StoredRelations;
+import io.nokv.sql.type.Dialect;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 
 /**
- * An engine over a namespace with one mount "m", and one session; short words for what tests do with them. The database has a project's configuration,
- * unless a test requests the earlier one.
+ * An engine over a namespace with one mount "m", and one session; short words for what tests do with them. 
  */
 public final class SqlUnderTest implements AutoCloseable {
     public final NamespaceUnderTest fs;
@@ -34,8 +36,8 @@ public final class SqlUnderTest implements AutoCloseable {
         this(fs, true);
     }
 
-    SqlUnderTest(NamespaceUnderTest fs, boolean asProject) {
-        if (asProject) {
+    private SqlUnderTest(NamespaceUnderTest fs, boolean isNew) {
+        if (isNew) {
             MountStorage storage = MountStorage.NONE.withInlineBytes(Content.MAX_INLINE_BYTES);
             fs.namespace().enablePostgresMode();
             fs.namespace().setMountDefaults(new MountDefaultsRecord(storage));
@@ -51,13 +53,19 @@ public final class SqlUnderTest implements AutoCloseable {
         return new SqlUnderTest(store.namespace());
     }
 
-    /** Opens a database without PostgreSQL mode and inline files, for the tests of its released behavior. */
-    public static SqlUnderTest openEarlier(TestStore store) {
-        return earlier(store.namespace());
+    /** Opens a database as an earlier release has left it: without the marker of PostgreSQL mode, and without inline files. */
+    static SqlUnderTest unmigrated(NamespaceUnderTest fs) {
+        return new SqlUnderTest(fs, false);
     }
 
-    static SqlUnderTest earlier(NamespaceUnderTest fs) {
-        return new SqlUnderTest(fs, false);
+    /** Plans a query over built-in tables in a dialect that only stored definitions have. */
+    PreparedSql prepareIn(Dialect dialect, String query) {
+        return engine.plan(query, List.of(), dialect, TempDefinitions.NONE, StoredRelations.NONE, () -> false);
+    }
+
+    /** Returns all rows of a query that is planned as by {@link #prepareIn}. */
+    List<List<Object>> rowsIn(Dialect dialect, String query, Object... parameters) {
+        return rows(run(session, prepareIn(dialect, query), parameters));
     }
 
     public SqlSession openSession() {
@@ -71,7 +79,10 @@ public final class SqlUnderTest implements AutoCloseable {
     }
 
     public SqlResult run(SqlSession in, String sql, Object... parameters) {
-        PreparedSql prepared = in.prepare(sql);
+        return run(in, in.prepare(sql), parameters);
+    }
+
+    SqlResult run(SqlSession in, PreparedSql prepared, Object... parameters) {
         return new CheckedResult(in.execute(prepared, Arrays.asList(parameters), ++statements, 0, 0),
                 prepared.columns());
     }
@@ -107,7 +118,11 @@ public final class SqlUnderTest implements AutoCloseable {
     }
 
     public List<List<Object>> rows(SqlSession in, String sql, Object... parameters) {
-        try (SqlResult result = run(in, sql, parameters)) {
+        return rows(run(in, sql, parameters));
+    }
+
+    private static List<List<Object>> rows(SqlResult result) {
+        try (result) {
             List<List<Object>> rows = new ArrayList<>();
             for (Object[] row = result.next(); row != null; row = result.next()) {
                 rows.add(Arrays.asList(row));

@@ -187,7 +187,6 @@ final class TableDefinitionsTest {
 
     @Test
     void readCommittedSeesNewDefinitionsInEachStatement() {
-        run(a, "SET nokv.read_committed = on");
         run(a, "BEGIN ISOLATION LEVEL READ COMMITTED");
         assertEquals("one", run(a, "SELECT v FROM t"));
         sql.update("ALTER TABLE t ADD n int DEFAULT 5");
@@ -240,9 +239,9 @@ final class TableDefinitionsTest {
     /** The encoding is a stored format. A change of these bytes needs a new version of it. */
     @Test
     void theEncodingOfADefinitionIsFixedAndDamageIsReported() {
-        sql.update("SET nokv.dialect = nokv");
         sql.update(
-                "CREATE TABLE \"E\" (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, x int, \"P\" numeric(5, 2) CHECK (p > 0))");
+                "CREATE TABLE \"E\" (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, x int, \"P\" numeric(5, 2)"
+                        + " CHECK (/* nokv.dialect=nokv */ p > 0))");
         sql.update("ALTER TABLE e DROP x, ADD s varchar(3) NOT NULL DEFAULT 'é'");
         sql.update("CREATE INDEX i ON e (s DESC, p)");
         sql.update("COMMENT ON TABLE e IS 'c'");

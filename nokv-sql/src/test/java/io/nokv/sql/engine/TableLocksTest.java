@@ -138,7 +138,6 @@ final class TableLocksTest {
         sql.update("INSERT INTO big SELECT g, 0 FROM generate_series(1, 11000) g");
         run(sql.session, "SELECT pg_advisory_lock(0), pg_advisory_lock(1)");
         if (inBlock) {
-            run(a, "SET nokv.read_committed = on");
             run(a, "BEGIN ISOLATION LEVEL READ COMMITTED");
         }
         CompletableFuture<String> large = blocked(a,

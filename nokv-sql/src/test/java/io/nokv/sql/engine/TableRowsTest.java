@@ -20,8 +20,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Locks, isolation, batches and large statements on a permanent table with the rows 1 to 4. */
 final class TableRowsTest {
@@ -40,7 +38,6 @@ final class TableRowsTest {
                 + " tag text UNIQUE)");
         SQL.update("CREATE INDEX ON jobs (state)");
         SQL.update("INSERT INTO jobs (id) VALUES (1), (2), (3), (4)");
-        Stream.of(a, b).forEach(session -> SQL.update(session, "SET nokv.read_committed = on"));
     }
 
     @AfterEach
@@ -53,10 +50,8 @@ final class TableRowsTest {
         SQL.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"nokv", "postgresql"})
-    void anAddedColumnHasTheSameDefaultInOldAndNewRows(String dialect) {
-        SQL.update(a, "SET nokv.dialect = '" + dialect + "'");
+    @Test
+    void anAddedColumnHasTheSameDefaultInOldAndNewRows() {
         SQL.update(a, "SET TIME ZONE 'Asia/Tokyo'");
         List<String> columns = List.of("timestamp(0) DEFAULT timestamp '2020-01-01 00:00:01.2'",
                 "timestamptz(0) DEFAULT '2020-01-01 00:00:01.2+00'", "time(0) DEFAULT time '00:00:01.2'",
@@ -147,7 +142,6 @@ final class TableRowsTest {
     @Tag(Tier.SYSTEM)
     void anUpsertThatFindsANewRowDoesNotDeadlockWithItsDeletion() {
         try (SqlSession c = SQL.openSession()) {
-            SQL.update(c, "SET nokv.read_committed = on");
             Stream.of(a, b, c).forEach(session -> run(session, READ_COMMITTED));
             run(c, "INSERT INTO jobs (id, tag) VALUES (6, 'y')");
             // The upsert gets the key x, and waits for y. Its version then lacks the row of x.

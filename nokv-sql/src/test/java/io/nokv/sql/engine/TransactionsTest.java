@@ -32,7 +32,7 @@ final class TransactionsTest {
     private SqlSession other;
 
     TransactionsTest(TestStore store) {
-        sql = SqlUnderTest.openEarlier(store);
+        sql = SqlUnderTest.open(store);
     }
 
     @BeforeEach

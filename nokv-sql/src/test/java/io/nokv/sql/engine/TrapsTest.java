@@ -343,9 +343,9 @@ final class TrapsTest {
 
     @Test
     void theCatalogNamesTablesKeysAndFunctions() {
-        try (SqlUnderTest earlier = SqlUnderTest.openEarlier(TestStore.KV)) {
-            SqlCatalog catalog = earlier.session.catalog();
-            assertEquals(List.of("ALL_MOUNTS", "NOKV"), values(catalog.schemas(null), 0));
+        try (SqlUnderTest own = SqlUnderTest.open(TestStore.KV)) {
+            SqlCatalog catalog = own.session.catalog();
+            assertEquals(List.of("ALL_MOUNTS", "NOKV", "PUBLIC"), values(catalog.schemas(null), 0));
             List<String> tables = values(catalog.tables(null, null, null), 2);
             assertEquals(
                     Set.of("mounts", "dentries", "inodes", "entries", "files", "xattrs", "contents", "extents",
@@ -358,8 +358,8 @@ final class TrapsTest {
                     Set.copyOf(tables));
             for (String table : tables) {
                 List<List<Object>> columns = catalog.columns(null, table, null);
-                assertEquals(values(columns, 3), earlier.columns("SELECT * FROM " + table));
-                assertEquals(values(columns, 5), earlier.session.prepare("SELECT * FROM " + table).columns().stream()
+                assertEquals(values(columns, 3), own.columns("SELECT * FROM " + table));
+                assertEquals(values(columns, 5), own.session.prepare("SELECT * FROM " + table).columns().stream()
                         .map(column -> JdbcType.of(column.type()).name()).toList());
                 catalog.primaryKeys(null, table)
                         .forEach(key -> assertEquals(key.get(3), columns.get((Short) key.get(4) - 1).get(3)));

@@ -10,7 +10,6 @@ import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -55,8 +54,7 @@ final class UuidTest {
     @Test
     void aRandomUuidIsTextAsInEarlierReleasesAndFitsAColumn() {
         sql.update("CREATE TEMP TABLE u (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), v int)");
-        for (String dialect : List.of("nokv", "postgresql")) {
-            sql.update("SET nokv.dialect = " + dialect);
+        for (int round = 0; round < 2; round++) {
             assertEquals(32, sql.value("SELECT length(replace(gen_random_uuid(), '-', ''))"));
             sql.update("INSERT INTO u SELECT gen_random_uuid(), 0");
             sql.update("INSERT INTO u (v) VALUES (1), (2)");

@@ -40,7 +40,6 @@ final class DriverRoundTripsTest {
     void start() throws Exception {
         fixture = new EndpointFixture(MetaOptions.defaults().withDefaultMount("main").withLimits(10, 3, 3),
                 EndpointOptions.defaults(), Authenticator.NONE);
-        fixture.engine.enablePostgresMode();
         proxy = new LossyProxy(fixture.port());
         elsewhere("CREATE TABLE t (id int PRIMARY KEY, n int)");
         elsewhere("INSERT INTO t VALUES (1, 0)");

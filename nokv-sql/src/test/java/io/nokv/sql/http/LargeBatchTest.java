@@ -36,7 +36,6 @@ final class LargeBatchTest {
 
     @BeforeEach
     void createTable() throws SQLException {
-        fixture.engine.enablePostgresMode();
         try (Connection c = connect()) {
             execute(c, "CREATE TABLE t (id int PRIMARY KEY, v text); INSERT INTO t VALUES (0, 'old')");
         }

@@ -18,9 +18,6 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the plans that a prepared statement gets for the types of its bound values. */
 @Tag(Tier.SYSTEM)
@@ -51,33 +48,6 @@ class ParameterPlansTest {
         return values;
     }
 
-    /** The backslash is an escape character only in the dialect postgresql. */
-    @ParameterizedTest
-    @CsvSource({"nokv, postgresql, a\\xb, a_b", "postgresql, nokv, a_b, a\\xb"})
-    void aStatementKeepsItsDialect(String first, String second, String matched, String other) throws SQLException {
-        statement.execute("CREATE TEMP TABLE t (name text, size bigint)");
-        statement.execute("INSERT INTO t VALUES ('a_b', 1), ('a\\xb', 1)");
-        statement.execute("SET nokv.dialect = " + first);
-        String rows = " FROM t WHERE name LIKE 'a\\_b' AND size < ?";
-        try (PreparedStatement copy = connection.prepareStatement("CREATE TEMP TABLE u AS SELECT name" + rows);
-                PreparedStatement declare = connection.prepareStatement("DECLARE c CURSOR FOR SELECT name" + rows);
-                PreparedStatement delete = connection.prepareStatement("DELETE" + rows)) {
-            statement.execute("SET nokv.dialect = " + second);
-            connection.setAutoCommit(false);
-            List<List<String>> found = new ArrayList<>();
-            for (PreparedStatement each : List.of(copy, declare, delete)) {
-                each.setBigDecimal(1, new BigDecimal("1.5"));
-            }
-            copy.execute();
-            found.add(firstColumn(statement.executeQuery("SELECT name FROM u")));
-            declare.execute();
-            found.add(firstColumn(statement.executeQuery("FETCH ALL FROM c")));
-            delete.execute();
-            found.add(firstColumn(statement.executeQuery("SELECT name FROM t")));
-            assertEquals(List.of(List.of(matched), List.of(matched), List.of(other)), found);
-        }
-    }
-
     private String series(String arguments, Object... values) throws SQLException {
         try (PreparedStatement query = connection
                 .prepareStatement("SELECT n::text FROM generate_series(" + arguments + ") n")) {
@@ -88,10 +58,8 @@ class ParameterPlansTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"nokv", "postgresql"})
-    void aSeriesDoesNotRoundItsParameters(String dialect) throws SQLException {
-        statement.execute("SET nokv.dialect = " + dialect);
+    @Test
+    void aSeriesDoesNotRoundItsParameters() throws SQLException {
         BigDecimal fraction = new BigDecimal("1.5");
         assertEquals("1.5 2.5 3.5", series("?, ?, ?", fraction, 4, 1));
         assertEquals("1 2.5 4.0", series("?, ?, ?", 1, 4, fraction));

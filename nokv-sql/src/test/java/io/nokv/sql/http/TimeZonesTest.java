@@ -34,7 +34,7 @@ final class TimeZonesTest {
 
     @BeforeAll
     static void start() {
-        sql = SqlUnderTest.openEarlier(TestStore.REFERENCE);
+        sql = SqlUnderTest.open(TestStore.REFERENCE);
         for (Instant time : ZoneChecks.TIMES) {
             sql.update("INSERT INTO entries (parent, name, mtime) VALUES (16777216, ?, ?)", time.toString(), time);
         }

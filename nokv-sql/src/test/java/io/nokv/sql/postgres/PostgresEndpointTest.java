@@ -184,7 +184,6 @@ class PostgresEndpointTest {
 
     @Test
     void aSimpleQueryLeavesTheThreadsForShortWorkWhenItLosesItsIndex() throws IOException {
-        engine.enablePostgresMode();
         try (WireClient c = connect()) {
             c.send('Q', "CREATE TABLE t AS SELECT 1 AS id; CREATE UNIQUE INDEX by_id ON t (id)").untilReady();
             c.send('Q', "SET plan_cache_mode = force_generic_plan; BEGIN").untilReady();

@@ -348,9 +348,9 @@ class PostgresSessionTest {
     }
 
     @Test
-    void aWeakerIsolationLevelGetsRepeatableRead() throws IOException {
-        query("SET nokv.read_committed = off");
-        assertEquals("repeatable read", rows("BEGIN ISOLATION LEVEL READ COMMITTED; SHOW transaction_isolation"));
+    void readCommittedCannotBeTurnedOff() throws IOException {
+        assertEquals("E 22023, Z I", query("SET nokv.read_committed = off"));
+        assertEquals("read committed", rows("SET nokv.read_committed = on; BEGIN; SHOW transaction_isolation"));
     }
 
     @Test

@@ -4,10 +4,12 @@ import static io.nokv.sql.engine.RowLocksTest.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.sql.api.SqlEngine;
+import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlSession;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -17,22 +19,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The schemas, the transactions and the defaults of a database in PostgreSQL mode. */
-final class PostgresModeTest {
-    static final String ENABLE = "ALTER SYSTEM SET nokv.postgres_mode = on";
-
-    private final SqlUnderTest sql = SqlUnderTest.openEarlier(TestStore.KV);
-    private SqlSession session = sql.session;
+/** The schemas, the transactions and the defaults that programs for PostgreSQL expect. */
+final class PostgresBehaviorTest {
+    private final SqlUnderTest sql = SqlUnderTest.open(TestStore.KV);
+    private final SqlSession session = sql.openSession();
 
     @AfterEach
     void close() {
         session.close();
         sql.close();
-    }
-
-    private void enable() {
-        execute(ENABLE);
-        session = sql.openSession();
     }
 
     private void execute(String... statements) {
@@ -44,44 +39,41 @@ final class PostgresModeTest {
     }
 
     @Test
-    void onlyASuperuserEnablesItAndNobodyDisablesIt() {
+    void aSettingOfTheFormerModesAcceptsOnlyTodaysBehavior() {
+        execute("ALTER SYSTEM SET nokv.postgres_mode = on", "ALTER SYSTEM SET nokv.regex_rules = dialect",
+                "SET nokv.dialect = 'PostgreSQL'", "SET nokv.read_committed = true");
+        Map.of("postgres_mode", "on", "regex_rules", "dialect", "dialect", "postgresql", "read_committed", "on")
+                .forEach((name, value) -> check(value, "SHOW nokv." + name));
+        for (String statement : List.of("ALTER SYSTEM SET nokv.postgres_mode = off", "SET nokv.dialect = nokv",
+                "ALTER SYSTEM SET nokv.regex_rules = re2", "SET nokv.read_committed = off")) {
+            SqlFailure failure = sql.failure(session, statement);
+            assertEquals("22023", failure.sqlState());
+            assertTrue(failure.getMessage().contains("\"nokv.") && failure.hint().contains("0.10.0"), statement);
+        }
+    }
+
+    @Test
+    void aUsersStoredValuesOfTheFormerModesAreIgnored() {
         execute("CREATE USER root SUPERUSER", "CREATE USER ada", "GRANT ALL ON MOUNT m TO ada");
+        check("22023", "ALTER USER ada SET nokv.dialect = nokv");
+        Map.of("nokv.dialect", "nokv", "nokv.read_committed", "off", "lock_timeout", "5s")
+                .forEach((name, value) -> sql.fs.namespace().users().setSetting("ada", name, value));
         AccessControl access = new AccessControl(sql.fs.namespace(), false);
         try (SqlSession ada = sql.engine.forClients(access::as, access::isAdministrator)
                 .open(new SqlEngine.SessionOptions("m", "ada", "ada", ZoneOffset.UTC))) {
-            assertEquals("42501", run(ada, ENABLE));
+            assertEquals("5", run(ada, "SELECT 5::float8::text"));
+            assertEquals("read committed", run(ada, "SHOW transaction_isolation"));
+            assertEquals("5s", run(ada, "SHOW lock_timeout"));
+            assertEquals("42501", run(ada, "ALTER SYSTEM SET nokv.postgres_mode = on"));
             assertEquals("0A000", run(ada, "SET ROLE root"));
             sql.run(ada, "SET ROLE 'ada'").close();
             assertEquals("ada", run(ada, "SHOW role"));
         }
-        check("55P02", "SET nokv.postgres_mode = on");
-        check("off", "SHOW nokv.postgres_mode");
-        enable();
-        check("on", "SHOW nokv.postgres_mode");
-        check("0A000", "ALTER SYSTEM SET nokv.postgres_mode = off");
-    }
-
-    @Test
-    void aTableOfAnEarlierReleaseKeepsANameThatIsNowBuiltIn() {
-        check("0", "SELECT count(*) FROM imports");
-        execute("CREATE USER root SUPERUSER", "CREATE USER ada", "CREATE TABLE imports (tons int PRIMARY KEY)",
-                "INSERT INTO imports VALUES (7)",
-                "CREATE VIEW heavy AS SELECT tons FROM imports", "ALTER TABLE imports OWNER TO ada");
-        check("7", "SELECT tons FROM nokv.imports");
-        check("0", "SELECT count(address) FROM all_mounts.imports");
-        check("1", "SELECT count(*) FROM pg_class WHERE relname = 'imports' AND relnamespace = 'nokv'::regnamespace");
-        enable();
-        execute("UPDATE imports SET tons = 8");
-        check("8", "SELECT tons FROM imports");
-        check("8", "SELECT tons FROM heavy");
-        check("0", "SELECT count(address) FROM nokv.imports");
     }
 
     @Test
     void usersTablesHideBuiltInOnes() {
         execute("CREATE TABLE old (n int)");
-        check("42P07", "CREATE TABLE snapshots (n int)");
-        enable();
         for (String name : List.of("sessions", "sources", "snapshots", "nodes")) {
             String count = "SELECT count(*) FROM ";
             String builtIn = run(session, count + name);
@@ -105,7 +97,6 @@ final class PostgresModeTest {
 
     @Test
     void noBuiltInTableIsChangedByMistake() {
-        enable();
         for (String name : List.of("files", "entries", "dentries", "inodes", "xattrs", "public.files",
                 "nokv.sessions")) {
             check("42P07", "CREATE TABLE IF NOT EXISTS " + name + " (n int)");
@@ -118,30 +109,23 @@ final class PostgresModeTest {
         check("changed 1", "INSERT INTO files (path) VALUES ('/a')");
         check("", "SELECT relname FROM pg_class WHERE relname = 'files' AND pg_table_is_visible(oid)");
         check("true", "SELECT to_regclass('files') IS NULL AND to_regclass('nokv.files') = 'files'::regclass");
-        // This session began before the switch.
-        assertEquals("changed 0", run(sql.session, "DELETE FROM sessions"));
-        execute("CREATE TABLE sessions (n int)");
-        assertEquals("42P01", run(sql.session, "DELETE FROM sessions"));
     }
 
     @Test
     void viewsKeepTheirBindings() {
-        execute("CREATE VIEW earlier AS SELECT count(*) AS n FROM snapshots", "CREATE VIEW changes AS SELECT 7 AS n",
-                "CREATE VIEW over_view AS SELECT a.n + b.n AS n FROM\"changes\" a, \"nokv\".changes b",
+        execute("CREATE VIEW earlier AS SELECT count(*) AS n FROM snapshots",
                 "CREATE VIEW over_table AS SELECT count(*) AS n FROM sources");
-        enable();
         execute("CREATE VIEW between_them AS SELECT count(*) AS n FROM snapshots",
                 "CREATE TABLE snapshots AS SELECT 5 AS n",
                 "CREATE VIEW sources AS SELECT 1 AS n", "CREATE VIEW later AS\n SELECT *\n FROM snapshots",
                 "CREATE TEMP VIEW own AS SELECT n FROM snapshots");
-        Map.of("earlier", "0", "between_them", "0", "over_table", "0", "over_view", "14", "changes", "7", "later", "5",
+        Map.of("earlier", "0", "between_them", "0", "over_table", "0",  "later", "5",
                 "own", "5")
                 .forEach((view, value) -> check(value, "SELECT n FROM " + view));
     }
 
     @Test
     void beginMeansReadCommitted() {
-        enable();
         execute("CREATE TABLE t AS SELECT 1 AS n", "BEGIN", "SELECT * FROM t");
         sql.update("UPDATE t SET n = n + 1");
         execute("UPDATE t SET n = n + 1", "COMMIT", "BEGIN ISOLATION LEVEL REPEATABLE READ", "SELECT * FROM t");
@@ -151,7 +135,6 @@ final class PostgresModeTest {
 
     @Test
     void nowIsTheStartOfTheTransaction() {
-        enable();
         execute("CREATE TABLE t (seen timestamptz DEFAULT now())", "BEGIN",
                 "INSERT INTO t VALUES (DEFAULT), (CURRENT_TIMESTAMP), ('now')");
         sql.fs.clock.passNanos(3_000_000);
@@ -167,20 +150,7 @@ final class PostgresModeTest {
     }
 
     @Test
-    void explicitSettingsWin() {
-        enable();
-        String like = "SELECT 'a_' LIKE 'a\\_'";
-        check("true", like);
-        try (SqlSession configured = sql.engine.open(new SqlEngine.SessionOptions("m", "")
-                .withDefaults(Map.of("nokv.dialect", "nokv", "nokv.read_committed", "off")))) {
-            assertEquals("false", run(configured, like));
-            assertEquals("repeatable read", run(configured, "SHOW default_transaction_isolation"));
-        }
-    }
-
-    @Test
     void newTimeColumnsKeepMicroseconds() {
-        enable();
         for (String kind : List.of("", "TEMP")) {
             for (String type : List.of("timestamptz", "timestamp(6)", "time")) {
                 String at = "'1969-12-31 23:59:59.";
@@ -208,7 +178,6 @@ final class PostgresModeTest {
 
     @Test
     void aDeclaredPrecisionRounds() {
-        enable();
         execute("CREATE TABLE t (a time(0) UNIQUE, b time(4), c time[] UNIQUE)",
                 "INSERT INTO t VALUES ('1:2:3.5', '1:2:3.12345', '{1:2:3.000001}')",
                 "ALTER TABLE t ADD d time(5) DEFAULT '1:2:3.123456'", "CREATE TABLE u (LIKE t)");
@@ -222,40 +191,15 @@ final class PostgresModeTest {
     }
 
     @Test
-    void earlierColumnsKeepMillisecondsUntilTheyAreConverted() {
-        String time = "'2026-01-01 00:00:00.0019999'";
-        execute("CREATE TABLE t (k timestamptz(6) PRIMARY KEY)", "INSERT INTO t VALUES (" + time + ")");
-        check("1", "SELECT count(*) FROM t WHERE k = " + time + " AND k + interval '1 microsecond' = k");
-        check("01:02:03.123", "SELECT ('1:2:3.1239'::time + interval '999 microseconds')::text");
-        enable();
-        time = "'2026-01-01 00:00:00.0015'";
-        check("23505", "INSERT INTO t VALUES (" + time + ")");
-        check("1", "SELECT count(*) FROM t WHERE k < " + time);
-        check("42804", "CREATE TABLE child (k timestamptz REFERENCES t)");
-        execute("INSERT INTO files (path, mtime) VALUES ('/a', " + time + ")", "ALTER TABLE t ALTER k TYPE timestamptz",
-                "INSERT INTO t VALUES (" + time + ")",
-                "CREATE TABLE child (k timestamptz REFERENCES t)", "INSERT INTO child SELECT k FROM t");
-        check("23503", "DELETE FROM t WHERE k = " + time);
-        check("a", "SELECT name FROM entries WHERE mtime < " + time);
-        check("", "SELECT name FROM entries WHERE mtime >= " + time);
-    }
-
-    @Test
     void todayInADefaultIsTheDayOfItsDefinition() {
-        execute("CREATE TABLE released (d date DEFAULT 'today')");
-        enable();
         execute("SET TIME ZONE 'Pacific/Kiritimati'",
                 "CREATE TABLE t (d date DEFAULT 'today', l timestamp DEFAULT 'now', i timestamptz DEFAULT 'today', s text DEFAULT 'now')",
-                "INSERT INTO t DEFAULT VALUES", "INSERT INTO released DEFAULT VALUES",
-                "SET TIME ZONE 'Pacific/Pago_Pago'", "INSERT INTO t DEFAULT VALUES",
-                "INSERT INTO released DEFAULT VALUES");
+                "INSERT INTO t DEFAULT VALUES", "SET TIME ZONE 'Pacific/Pago_Pago'", "INSERT INTO t DEFAULT VALUES");
         check("now", "SELECT s FROM (SELECT DISTINCT * FROM t) x");
-        check("2", "SELECT count(DISTINCT d) FROM released");
     }
 
     @Test
     void arraysEnforceTheModifiersOfTheirElements() {
-        enable();
         execute("CREATE TABLE t (v varchar(2)[] UNIQUE, n numeric(3, 1)[], w text[])",
                 "INSERT INTO t VALUES ('{ab, NULL, \"c  \"}', '{1.25}', '{abc}')", "CREATE TABLE u (LIKE t)");
         check("{ab,NULL,\"c \"}{1.3}", "SELECT v::text || n::text FROM t");
@@ -273,12 +217,8 @@ final class PostgresModeTest {
 
     @Test
     void aConversionNeedsUsingUnlessItIsAnAssignmentCast() {
-        List<String> warnings = new ArrayList<>();
-        session.sendNoticesTo(warnings::add);
         execute("CREATE TABLE t (a bigint, b bigint, c text)", "INSERT INTO t VALUES (1, 1767225600, '1')",
-                "ALTER TABLE t ALTER a TYPE int", "ALTER TABLE t ALTER a TYPE timestamptz");
-        assertEquals(List.of(true), warnings.stream().map(text -> text.contains("USING")).toList());
-        enable();
+                "ALTER TABLE t ALTER a TYPE int");
         check("42804", "ALTER TABLE t ALTER b TYPE timestamptz");
         check("42804", "ALTER TABLE t ALTER c TYPE int");
         execute("ALTER TABLE t ALTER b TYPE timestamptz USING to_timestamp(b)", "ALTER TABLE t ALTER b TYPE date",
@@ -288,7 +228,6 @@ final class PostgresModeTest {
 
     @Test
     void theGrantsOfASetUpScriptWork() {
-        enable();
         execute("CREATE USER root SUPERUSER", "CREATE USER ada", "GRANT SELECT ON MOUNT m TO ada", "CREATE SEQUENCE s",
                 "CREATE TABLE t (id serial)",
                 "GRANT CONNECT ON DATABASE m TO ada", "GRANT ALL PRIVILEGES ON DATABASE m TO ada",
@@ -313,7 +252,6 @@ final class PostgresModeTest {
 
     @Test
     void aGrantWarnsIfItsUserCannotOpenTheMount() {
-        enable();
         execute("CREATE USER root SUPERUSER", "CREATE USER app", "CREATE ROLE team", "CREATE TABLE t (id int)");
         List<String> warnings = new ArrayList<>();
         session.sendNoticesTo(warnings::add);
@@ -330,7 +268,6 @@ final class PostgresModeTest {
     /** peewee renames a table's sequence in this way when it renames the table. */
     @Test
     void alterTableRenamesSequencesAndIndexes() {
-        enable();
         execute("CREATE TABLE t (id serial PRIMARY KEY)", "CREATE SEQUENCE s", "INSERT INTO t DEFAULT VALUES",
                 "CREATE VIEW v AS SELECT last_value FROM s", "BEGIN", "ALTER TABLE t RENAME TO u",
                 "ALTER TABLE t_id_seq RENAME TO u_id_seq", "ALTER TABLE IF EXISTS public.t_pkey RENAME TO u_pkey",
@@ -348,7 +285,6 @@ final class PostgresModeTest {
 
     @Test
     void pathFunctionsReturnOneRowInFrom() {
-        enable();
         execute("INSERT INTO files (path, type) VALUES ('/called', 'DIRECTORY')");
         check("/called", "SELECT path_of('m', result) FROM inode_of('/called') AS result");
         check("/called", "SELECT * FROM path_of('m', inode_of('/called'))");
@@ -357,9 +293,8 @@ final class PostgresModeTest {
     }
 
     @Test
-    void charColumnsUseTheirIndexesAndEarlierOnesStayVarchar() {
-        execute("CREATE TABLE earlier (c char(4))");
-        enable();
+    void charColumnsUseTheirIndexes() {
+        execute("CREATE TABLE earlier (c varchar(4))");
         execute("CREATE TABLE t (c char(4) PRIMARY KEY)",
                 "INSERT INTO t SELECT g::text FROM generate_series(1, 2000) g", "ALTER TABLE earlier ADD d char(3)",
                 "INSERT INTO earlier VALUES ('7', '7')");
