@@ -148,10 +148,10 @@ class NokvMetaTest {
     }
 
     @Test
-    void weakerIsolationIsRaisedAndStrongerRefused() {
+    void readUncommittedIsRaisedAndSerializableRejected() {
         ConnectionHandle c = open("c");
         for (int level : new int[]{1, 2, 4}) {
-            assertEquals(4, meta.connectionSync(c,
+            assertEquals(Math.max(2, level), meta.connectionSync(c,
                     new org.apache.calcite.avatica.ConnectionPropertiesImpl().setTransactionIsolation(level))
                     .getTransactionIsolation());
         }

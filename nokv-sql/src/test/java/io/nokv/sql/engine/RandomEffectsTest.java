@@ -198,7 +198,8 @@ class RandomEffectsTest {
                 ? argument.replace("%s", found.group(1))
                 : found.group(1).equals("p") ? "substr(s.p, 1 / s.ok)" : "(s." + found.group(1) + " / s.ok)");
         String statement = query.replace("@", table != null
-                ? "SELECT f." + table.function().columns().getFirst().name() + "::text AS res FROM " + text + " f"
+                ? "SELECT upper(f." + table.function().columns().getFirst().name() + "::text) AS res FROM "
+                        + text + " f"
                 : isDirect ? "(" + text + ")::text" : "SELECT " + text + "::text AS res");
         try {
             sql.session.prepare(statement);

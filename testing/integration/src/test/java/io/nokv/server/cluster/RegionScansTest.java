@@ -33,12 +33,10 @@ import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -256,15 +254,15 @@ class RegionScansTest {
     }
 
     @Test
-    void regionsEscapeInLikeAsTheSessionDoes() {
+    void regionsEscapeInLikeAsTheDefinitionDoes() {
         String sql = "SELECT count(*) FROM entries WHERE name || '_' LIKE ?";
-        try (SqlSession jdbc = cluster.gateway().sql()
-                .open(new SqlEngine.SessionOptions(MOUNT, "tester").withSettings(Map.of("nokv.dialect", "nokv")));
-                SqlSession postgres = cluster.gateway().sql()
-                        .open(new SqlEngine.SessionOptions(MOUNT, "tester", null, ZoneOffset.UTC, true))) {
-            assertEquals(List.of("[0][Long]"), run(jdbc, sql, "f3é\\_"));
-            assertEquals(run(jdbc, sql, "f3é_"), run(postgres, sql, "f3é\\_"));
-            assertTrue(measured(run(postgres, "EXPLAIN ANALYZE " + sql, "f3é\\_"), "fragments") >= 4);
+        try (SqlSession session = open(cluster.gateway().sql(), MOUNT)) {
+            assertEquals(run(session, sql, "f3é_"), run(session, sql, "f3é\\_"));
+            assertTrue(measured(run(session, "EXPLAIN ANALYZE " + sql, "f3é\\_"), "fragments") >= 4);
+            run(session, "CREATE VIEW earlier AS /* nokv.dialect=nokv */ " + sql.replace("?", "'f3é\\_'"));
+            assertEquals(List.of("[0][Long]"), run(session, "TABLE earlier"));
+            assertTrue(measured(run(session, "EXPLAIN ANALYZE TABLE earlier"), "fragments") >= 4);
+            run(session, "DROP VIEW earlier");
         }
     }
 

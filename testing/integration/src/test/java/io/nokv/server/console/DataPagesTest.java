@@ -129,8 +129,8 @@ class DataPagesTest {
         assertEquals(List.of("1"), texts(duplicate.get("results"), "/changed"));
         assertTrue(root.write("REVOKE ALL ON DIRECTORY '/' FROM root").at("/results/0/notices/0").asText()
                 .contains("nothing was revoked"));
-        assertTrue(root.post("sql?mode=read", "SELECT path FROM files WHERE type = 'file'").json()
-                .at("/results/0/notices/0").asText().contains("'FILE'"));
+        assertTrue(root.post("sql?mode=read", "DESCRIBE files").json().at("/results/0/notices/0").asText()
+                .contains("system columns"));
         assertTrue(root.write("BEGIN; " + insert.formatted("d")).get("rolled_back").asBoolean());
         assertFalse(root.write("BEGIN; " + insert.formatted("e") + "; COMMIT").get("rolled_back").asBoolean());
         assertEquals("[[\"b\"],[\"e\"]]", rows(root, "SELECT name FROM READDIRPLUS('/script')"));

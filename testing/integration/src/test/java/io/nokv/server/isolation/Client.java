@@ -1,7 +1,5 @@
 package io.nokv.server.isolation;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
@@ -68,14 +66,6 @@ final class Client implements AutoCloseable {
                         .anyMatch(frame -> frame.getClassName().endsWith("StatementLocks")
                                 && frame.getMethodName().equals("lockAll")));
         return !running.isDone();
-    }
-
-    /** Returns whether a plain BEGIN means READ COMMITTED. */
-    boolean isInPostgresMode() {
-        start("SHOW nokv.postgres_mode", List.of());
-        String result = result();
-        assertTrue(List.of("[on]", "[off]").contains(result), result);
-        return result.equals("[on]");
     }
 
     boolean isDone() {

@@ -108,7 +108,7 @@ final class Schedule implements Schedules.Interleaving {
             session.inBlock = true;
             session.keys.clear();
             session.keepsSnapshot = choice < 2;
-            session.readCommitted = choice >= (session.client.isInPostgresMode() ? 2 : 8);
+            session.readCommitted = !session.keepsSnapshot;
             control(session, session.keepsSnapshot
                     ? "BEGIN ISOLATION LEVEL REPEATABLE READ"
                     : choice >= 8 ? "BEGIN ISOLATION LEVEL READ COMMITTED" : "BEGIN");
@@ -294,11 +294,7 @@ final class Schedule implements Schedules.Interleaving {
             after = before;
         }
         boolean mayConflict = checks && after.conflict() != Conflict.NONE;
-        boolean advances = statement.hasLockingClause() && !rows.isEmpty() && !after.equals(before) && session.inBlock
-                && !session.keepsSnapshot && !session.readCommitted;
-        if (advances && after.advance() == Conflict.CERTAIN) {
-            fail(session, CONFLICT, false);
-        } else if (!expect(session, expected, mayConflict)) {
+        if (!expect(session, expected, mayConflict)) {
             abort(session);
         } else if (session.inBlock) {
             session.txn = after;

@@ -1,8 +1,6 @@
 package io.nokv.server.isolation;
 
 import io.nokv.sql.api.SqlEngine;
-import io.nokv.sql.api.SqlSession;
-import io.nokv.sql.setting.SettingRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -34,7 +32,7 @@ public final class Schedules {
     private Schedules() {}
 
     /**
-     * Runs schedules until both limits are reached, or only the one that {@code -Dnokv.schedule} names. The last third runs in PostgreSQL mode, which stays on.
+     * Runs schedules until both limits are reached, or only the one that {@code -Dnokv.schedule} names. 
      *
      * @param engines those of the servers of one database, which the sessions use in turn
      * @return the number of events of each kind
@@ -43,21 +41,10 @@ public final class Schedules {
             int minSchedules,
             long minSeconds) {
         Map<String, Integer> counts = new TreeMap<>();
-        run(kind, engines, mount, random, minSchedules - minSchedules / 3, minSeconds - minSeconds / 3, counts);
-        try (SqlSession session = engines.getFirst().open(new SqlEngine.SessionOptions(mount, "tester"))) {
-            session.execute(session.prepare("ALTER SYSTEM SET nokv.postgres_mode = on"), List.of(), 1, 0, 0).close();
-        }
-        run(kind, engines, mount, random, minSchedules / 3, minSeconds / 3, counts);
-        return counts;
-    }
-
-    private static void run(Kind kind, List<SqlEngine> engines, String mount, Random random, int minSchedules,
-            long minSeconds, Map<String, Integer> counts) {
         Long only = Long.getLong("nokv.schedule");
         List<Client> clients = IntStream.range(0, 4).mapToObj(
                 i -> new Client(engines.get(i % engines.size())
-                        .open(new SqlEngine.SessionOptions(mount, "tester")
-                                .withDefaults(Map.of(SettingRegistry.READ_COMMITTED, "on")))))
+                        .open(new SqlEngine.SessionOptions(mount, "tester"))))
                 .toList();
         try {
             activateLocks(clients);
@@ -66,6 +53,7 @@ public final class Schedules {
                 runOne(kind, only == null ? random.nextLong() : only, clients, counts);
                 counts.merge("schedules", 1, Integer::sum);
             }
+            return counts;
         } finally {
             clients.forEach(Client::close);
         }

@@ -14,7 +14,6 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.engine.NokvSqlEngine;
-import io.nokv.sql.setting.SettingRegistry;
 import io.nokv.sql.table.StoredTableCodec;
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
@@ -174,7 +173,7 @@ class ForeignKeysSimTest {
     private static SqlSession connect(ClusterProcess process) {
         return NokvSqlEngine.open(process.namespace(), process.node().ports())
                 .open(new SqlEngine.SessionOptions(MOUNT, "tester")
-                        .withDefaults(Map.of(SettingRegistry.READ_COMMITTED, "on", "lock_timeout", "500")));
+                        .withDefaults(Map.of( "lock_timeout", "500")));
     }
 
     private void work(ClusterProcess process) {

@@ -88,7 +88,7 @@ final class SqlLogicTest {
         int wanted = QUERIES;
         // PostgreSQL runs the statements only when it is needed to judge an answer.
         List<LogicScript.Step> pending = new ArrayList<>();
-        try (Connection nokv = DriverManager.getConnection("jdbc:nokv:mem:logic;dialect=postgresql");
+        try (Connection nokv = DriverManager.getConnection("jdbc:nokv:mem:logic");
                 Connection postgres = server.connect(Map.of())) {
             setPlanMode(nokv, "force_generic_plan");
             for (int i = 0; i < script.steps().size() && wanted > 0 && left > 0; i++) {

@@ -3,9 +3,6 @@ package io.nokv.system.expressions;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.type.DataType;
-import io.nokv.sql.type.Dialect;
-import io.nokv.sql.type.Interval;
-import io.nokv.sql.type.IntervalParser;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +15,7 @@ import java.util.stream.IntStream;
  *
  * @param binary whether the values were sent in binary
  */
-record Agreement(Dialect dialect, ZoneId zone, boolean overJdbc, boolean binary) {
-    private static final int INT8 = 20;
+record Agreement(ZoneId zone, boolean overJdbc, boolean binary) {
     private static final int INT2 = 21;
     private static final int INT4 = 23;
     private static final int TEXT = 25;
@@ -28,8 +24,6 @@ record Agreement(Dialect dialect, ZoneId zone, boolean overJdbc, boolean binary)
     private static final int TEXT_ARRAY = 1009;
     private static final int TIMESTAMP = 1114;
     private static final int TIMESTAMPTZ = 1184;
-    private static final int INTERVAL = 1186;
-    private static final int NUMERIC = 1700;
     /** NoKV describes every text as varchar. */
     private static final Map<Integer, Integer> TEXTS = Map.of(1043, TEXT, 1042, TEXT, 19, TEXT, 1015, TEXT_ARRAY, 1014,
             TEXT_ARRAY);
@@ -43,7 +37,7 @@ record Agreement(Dialect dialect, ZoneId zone, boolean overJdbc, boolean binary)
                 return false;
             }
         }
-        for (int i = 0; dialect == Dialect.POSTGRESQL && i < nokv.parameters().size(); i++) {
+        for (int i = 0; i < nokv.parameters().size(); i++) {
             if (plain(nokv.parameters().get(i)) != plain(postgres.parameters().get(i))) {
                 return false;
             }
@@ -67,15 +61,11 @@ record Agreement(Dialect dialect, ZoneId zone, boolean overJdbc, boolean binary)
     }
 
     private boolean isSameType(int nokv, int postgres) {
-        boolean earlier = dialect == Dialect.NOKV;
         // Allowed: result-types
         return nokv == postgres || switch (postgres) {
-            case INT2 -> nokv == INT4 && (earlier || overJdbc);
+            case INT2 -> nokv == INT4 && overJdbc;
             case FLOAT4 -> nokv == FLOAT8 && overJdbc;
-            case TIMESTAMP -> nokv == TIMESTAMPTZ && (earlier || overJdbc);
-            case NUMERIC -> (nokv == INT4 || nokv == INT8) && earlier;
-            case FLOAT8 -> (nokv == INT4 || nokv == INT8 || nokv == NUMERIC) && earlier;
-            case INTERVAL -> (nokv == INT8 || nokv == TEXT) && earlier;
+            case TIMESTAMP -> nokv == TIMESTAMPTZ && overJdbc;
             default -> false;
         };
     }
@@ -97,11 +87,6 @@ record Agreement(Dialect dialect, ZoneId zone, boolean overJdbc, boolean binary)
             // The second word may be set for an array without NULLs, and the third is the type of the elements.
             return nokv.substring(0, 8).equals(postgres.substring(0, 8))
                     && nokv.substring(24).equals(postgres.substring(24));
-        }
-        if (postgresType == INTERVAL && nokvType == INT8) {
-            Interval interval = IntervalParser.parse(postgres);
-            long number = Long.parseLong(nokv);
-            return number == interval.months() || (interval.months() == 0 && number == interval.millis());
         }
         if (postgresType == TIMESTAMP && nokvType == TIMESTAMPTZ) {
             DataType instants = DataTypes.of(Column.Type.TIMESTAMP);

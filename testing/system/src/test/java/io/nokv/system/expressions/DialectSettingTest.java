@@ -2,14 +2,11 @@ package io.nokv.system.expressions;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.nokv.server.config.ConfigException;
-import io.nokv.server.config.ConfigFile;
-import io.nokv.server.config.NokvConfig;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -27,25 +24,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every way to choose a dialect, on a server whose default is postgresql. */
+/** Every way in which a client can name a dialect accepts only postgresql. */
 @Tag(Tier.SYSTEM)
 final class DialectSettingTest {
     private static final String QUERY = "SELECT INTERVAL '36 hours'";
     private static final String AS_POSTGRES = "36:00:00";
-    private static final String AS_NOKV = "129600000";
 
     private static LocalServer server;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        server = LocalServer.start(directory.resolve("data"),
-                config(directory, "postgresql").withPorts(null, 0, 0, 0).withPostgresPort(0));
-    }
-
-    private static NokvConfig config(Path directory, String dialect) throws IOException {
-        return ConfigFile.find(
-                Files.writeString(directory.resolve("nokv.json"), "{\"jdbc\": {\"dialect\": \"" + dialect + "\"}}"),
-                directory);
+        server = LocalServer.start(directory);
     }
 
     @AfterAll
@@ -58,32 +47,27 @@ final class DialectSettingTest {
     }
 
     @Test
-    void setAndTheStartupMessageOverrideTheServersDefault() throws IOException {
+    void setAndTheStartupMessageAcceptOnlyPostgresql() throws IOException {
         int port = RandomExpressionsTest.port(server.postgresAddress());
-        try (WireClient client = new WireClient(port, Map.of("user", "test"));
-                WireClient other = new WireClient(port, Map.of("user", "test", "options", "-c nokv.dialect=nokv"))) {
+        try (WireClient client = new WireClient(port, Map.of("user", "test", "options", "-c nokv.dialect=postgresql"))) {
             assertEquals(AS_POSTGRES, value(client, QUERY));
-            assertEquals(AS_NOKV, value(other, QUERY));
-            client.run("PREPARE earlier AS " + QUERY, false);
-            client.run("SET nokv.dialect = nokv", false);
-            assertEquals(AS_NOKV, value(client, QUERY));
-            assertEquals(AS_POSTGRES, value(client, "EXECUTE earlier"));
-            client.run("RESET nokv.dialect", false);
+            client.run("SET nokv.dialect = postgresql", false);
             assertEquals("postgresql", value(client, "SHOW nokv.dialect"));
-            client.send("SET nokv.dialect = oracle", List.of(), false);
+            client.send("SET nokv.dialect = nokv", List.of(), false);
             assertEquals("22023", client.receive().state());
         }
     }
 
     @Test
-    void bothJdbcDriversChooseByProperty() throws SQLException {
+    void bothJdbcDriversAcceptOnlyPostgresql() throws SQLException {
         String ours = "jdbc:nokv://" + server.jdbcAddress();
         String stock = "jdbc:avatica:remote:url=http://" + server.jdbcAddress() + ";serialization=protobuf";
-        assertEquals("INTERVAL " + AS_POSTGRES, overJdbc(ours, null));
-        assertEquals("INTERVAL " + AS_POSTGRES, overJdbc(stock, null));
-        assertEquals("BIGINT " + AS_NOKV, overJdbc(ours, "nokv"));
-        assertEquals("BIGINT " + AS_NOKV, overJdbc(stock, "nokv"));
-        assertEquals("22023", assertThrows(SQLException.class, () -> overJdbc(ours, "oracle")).getSQLState());
+        for (String url : List.of(ours, stock)) {
+            assertEquals(AS_POSTGRES, overJdbc(url, null));
+            assertEquals(AS_POSTGRES, overJdbc(url, "postgresql"));
+            Exception rejected = assertThrows(Exception.class, () -> overJdbc(url, "nokv"));
+            assertTrue(rejected.getMessage().contains("dialect"), rejected::getMessage);
+        }
     }
 
     @Test
@@ -113,12 +97,7 @@ final class DialectSettingTest {
                 PreparedStatement statement = connection.prepareStatement(QUERY);
                 ResultSet rows = statement.executeQuery()) {
             rows.next();
-            return rows.getMetaData().getColumnTypeName(1) + " " + rows.getObject(1);
+            return rows.getString(1);
         }
-    }
-
-    @Test
-    void theConfigurationRejectsAnUnknownDialect(@TempDir Path directory) {
-        assertThrows(ConfigException.class, () -> config(directory, "oracle"));
     }
 }

@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Properties;
 import java.util.Set;
 import java.util.logging.Level;
 import java.util.regex.Pattern;
@@ -84,10 +83,8 @@ final class EverydayStatementsTest {
         postgres = new WireClient(reference.port(),
                 Map.of("user", "postgres", "database", "everyday", "TimeZone", "UTC"));
         wire = new WireClient(RandomExpressionsTest.port(server.postgresAddress()),
-                Map.of("user", "test", "nokv.dialect", "postgresql", "TimeZone", "UTC"));
-        Properties dialect = new Properties();
-        dialect.setProperty("dialect", "postgresql");
-        jdbc = DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress(), dialect);
+                Map.of("user", "test",  "TimeZone", "UTC"));
+        jdbc = DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress());
         postgres.run(
                 """
                         CREATE TABLE files (path text PRIMARY KEY, name text GENERATED ALWAYS AS (substring(path FROM '[^/]*$')) STORED,

@@ -33,8 +33,7 @@ import java.util.stream.Stream;
  * </pre>
  *
  * <p>
- * A line that starts with {@code nokv:} or {@code postgresql:} applies to that dialect only. Before that, {@code micros:} restricts it to
- * PostgreSQL mode, and {@code millis:} to a database without the mode. A form of {@code inexact} is never an operand,
+ * A line that starts with {@code nokv:} or {@code postgresql:} applies to that dialect only. A form of {@code inexact} is never an operand,
  * and a form of {@code statement} is a whole query.
  */
 final class ExpressionGrammar {
@@ -65,11 +64,10 @@ final class ExpressionGrammar {
     private final Map<String, List<String>> variables = new HashMap<>();
     private final Set<String> otherTypes = new HashSet<>();
 
-    ExpressionGrammar(Dialect dialect, boolean postgresMode) {
+    ExpressionGrammar(Dialect dialect) {
         List<List<Form>> lines = new ArrayList<>();
         for (String line : FILES.stream().flatMap(ExpressionGrammar::lines)
-                .filter(each -> !each.startsWith(postgresMode ? "millis: " : "micros: "))
-                .map(each -> each.replaceFirst("^(millis|micros): ", "")).toList()) {
+                .toList()) {
             Matcher only = Pattern.compile("(nokv|postgresql): (.*)").matcher(line);
             if (!only.matches()) {
                 read(line, lines);

@@ -4,7 +4,6 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.type.DataType;
-import io.nokv.sql.type.Dialect;
 import io.nokv.system.clients.Login;
 import java.math.BigDecimal;
 import java.sql.Connection;
@@ -37,9 +36,9 @@ final class JdbcClient implements AutoCloseable {
     private final Connection connection;
     private final ZoneId zone;
 
-    JdbcClient(int port, Dialect dialect, String zone, Login login) throws SQLException {
+    JdbcClient(int port, String zone, Login login) throws SQLException {
         this.connection = DriverManager
-                .getConnection("jdbc:nokv://127.0.0.1:" + port + "?dialect=" + dialect.label() + "&timeZone=" + zone,
+                .getConnection("jdbc:nokv://127.0.0.1:" + port + "?timeZone=" + zone,
                         login.user(), Login.PASSWORD);
         this.zone = ZoneId.of(zone);
     }

@@ -159,38 +159,13 @@ final class OrderAndEvaluationTest {
     }
 
     @Test
-    void aBackslashEscapesInLikeUntilTheUserChoosesTheDialectNokv() throws IOException, SQLException {
+    void aBackslashEscapesInLike() throws IOException, SQLException {
         List<String> exclude = List.of(
                 "INSERT INTO files (path, type) VALUES ('/s/keep_me/a', 'FILE'), ('/s/keepxme/a', 'FILE')",
                 "DELETE FROM files WHERE type = 'FILE' AND NOT (path::text LIKE E'/s/keep\\\\_me/%')",
                 "SELECT path FROM files WHERE type = 'FILE'");
         assertEquals(List.of(List.of("/s/keep_me/a")), rows(sql -> postgres.run(sql, false).rows(), 0, exclude));
         assertEquals(List.of(List.of("/s/keep_me/a")), rows(sql -> wire.run(sql, false).rows(), 0, exclude));
-        assertEquals(List.of(), rows(OrderAndEvaluationTest::overJdbc, 0, exclude));
-
-        int port = RandomExpressionsTest.port(server.postgresAddress());
-        try (WireClient unset = new WireClient(port, Map.of("user", "test"));
-                WireClient chosen = new WireClient(port, Map.of("user", "test", "options", "-c nokv.dialect=nokv"))) {
-            assertEscapes(true, unset);
-            assertEscapes(false, unset, "SET nokv.dialect = nokv");
-            assertEscapes(true, unset, "RESET nokv.dialect");
-            assertEscapes(false, unset, "BEGIN", "SET LOCAL nokv.dialect = nokv");
-            assertEscapes(true, unset, "COMMIT");
-            assertEscapes(true, unset, "BEGIN", "SET nokv.dialect = nokv", "ROLLBACK");
-            assertEscapes(false, unset, "SELECT set_config('nokv.dialect', 'nokv', false)");
-            assertEscapes(true, unset, "DISCARD ALL");
-            assertEscapes(false, chosen);
-            assertEscapes(false, chosen, "RESET ALL");
-        }
-    }
-
-    private static void assertEscapes(boolean expected, WireClient client, String... first) throws IOException {
-        for (String sql : first) {
-            client.run(sql, false);
-        }
-        assertEquals(List.of(List.of(expected ? "t" : "f", "nokv")),
-                client.run("SELECT 'a_' LIKE 'a\\_', current_setting('nokv.dialect')", false).rows(),
-                String.join("; ", first));
-        assertEquals(List.of(List.of("nokv")), client.run("SHOW nokv.dialect", false).rows());
+        assertEquals(List.of(List.of("/s/keep_me/a")), rows(OrderAndEvaluationTest::overJdbc, 0, exclude));
     }
 }

@@ -39,11 +39,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Random expressions have PostgreSQL's values and types, with literals and with parameters, in both dialects, over both protocols, and with and without PostgreSQL mode.
+ * Random expressions have PostgreSQL's values and types, with literals and with parameters, over both protocols.
  * {@code -Dnokv.statements=1000000} compares that many. {@code -Dnokv.show=REJECTED,UNCHECKED} also prints the statements with these verdicts.
  */
 @Tag(Tier.INTEGRATION)
@@ -56,7 +54,7 @@ final class RandomExpressionsTest {
     private static final String SHOWN = System.getProperty("nokv.show", "") + ",WRONG,INTERNAL";
     private static final int PROGRESS = 20_000;
     private static final List<String> ZONES = List.of("UTC", "America/New_York", "Australia/Lord_Howe");
-    private static final String ROWS = """
+    static final String ROWS = """
             INSERT INTO entries (parent, name, type, size, mode, uid, mtime) VALUES
                 (16777216, 'a', 'FILE', 0, 420, 1, '2026-03-08 07:00:00Z'), (16777216, 'abc', 'FILE', 7, 1, 1, '2026-11-01 05:30:00.5Z'),
                 (16777216, 'B.log', 'FIFO', 0, 0, 2, '2025-01-31 00:00:00Z'), (16777216, '日本', 'FILE', 5000000000, 3, 2, '2024-02-29 12:00:00Z')""";
@@ -71,7 +69,8 @@ final class RandomExpressionsTest {
 
     @Test
     void everyFunctionAndOperatorIsGenerated() {
-        Map<Dialect, ExpressionGrammar> grammars = grammars(true);
+        Map<Dialect, ExpressionGrammar> grammars = Map.of(Dialect.NOKV, new ExpressionGrammar(Dialect.NOKV),
+                Dialect.POSTGRESQL, new ExpressionGrammar(Dialect.POSTGRESQL));
         String vocabulary = (grammars.get(Dialect.NOKV).vocabulary() + " "
                 + grammars.get(Dialect.POSTGRESQL).vocabulary()).toUpperCase(Locale.ROOT);
         Set<String> missing = new TreeSet<>();
@@ -87,15 +86,14 @@ final class RandomExpressionsTest {
         assertEquals(Set.of(), missing, "add forms for these to src/test/resources/expressions");
     }
 
-    @ParameterizedTest(name = "PostgreSQL mode: {0}")
-    @ValueSource(booleans = {false, true})
+    @Test
     @Tag(Tier.SYSTEM)
-    void expressionsHavePostgresValuesAndTypes(boolean postgresMode, @TempDir Path directory) throws Exception {
+    void expressionsHavePostgresValuesAndTypes(@TempDir Path directory) throws Exception {
         assumeTrue(PostgresServer.hasBinaries(), "PostgreSQL's binaries are there for Linux on x86-64 only");
         // As in production: Calcite has assertions that its own rewritings break.
         ClassLoader.getSystemClassLoader().setPackageAssertionStatus("org.apache.calcite", false);
         QUIET.forEach(logger -> logger.setLevel(Level.SEVERE));
-        try (LocalServer nokv = postgresMode ? LocalServer.start(directory) : LocalServer.start(directory);
+        try (LocalServer nokv =  LocalServer.start(directory);
                 PostgresServer postgres = PostgresServer.start(
                         SourceTree
                                 .resolve("testing/system/target/postgres-expressions-" + ProcessHandle.current().pid()),
@@ -105,20 +103,15 @@ final class RandomExpressionsTest {
                     postgres.port());
             insertRows(ports);
             Login.createAll(nokv);
-            Map<Dialect, ExpressionGrammar> grammars = grammars(postgresMode);
+            ExpressionGrammar grammar = new ExpressionGrammar(Dialect.POSTGRESQL);
             for (Future<Void> thread : threads
-                    .invokeAll(Collections.<Callable<Void>>nCopies(THREADS, () -> compareAll(ports, grammars)))) {
+                    .invokeAll(Collections.<Callable<Void>>nCopies(THREADS, () -> compareAll(ports, grammar)))) {
                 thread.get();
             }
         }
         System.out.println(summary());
         assertTrue(differences.isEmpty(),
                 () -> differences.size() + " differences; the first is\n" + differences.iterator().next());
-    }
-
-    private static Map<Dialect, ExpressionGrammar> grammars(boolean postgresMode) {
-        return Map.of(Dialect.NOKV, new ExpressionGrammar(Dialect.NOKV, postgresMode), Dialect.POSTGRESQL,
-                new ExpressionGrammar(Dialect.POSTGRESQL, postgresMode));
     }
 
     static int port(String address) {
@@ -144,21 +137,19 @@ final class RandomExpressionsTest {
         }
     }
 
-    private Void compareAll(Sessions.Ports ports, Map<Dialect, ExpressionGrammar> grammars)
-            throws IOException, SQLException {
+    private Void compareAll(Sessions.Ports ports, ExpressionGrammar grammar) throws IOException, SQLException {
         Map<String, Sessions> sessions = new HashMap<>();
         try {
             for (long index; (index = next.getAndIncrement()) < FIRST + STATEMENTS
                     && differences.size() < MAX_DIFFERENCES;) {
                 SplittableRandom random = new SplittableRandom(SEED * 1_000_000_007L + index);
-                Dialect dialect = random.nextBoolean() ? Dialect.NOKV : Dialect.POSTGRESQL;
                 String zone = ZONES.get(random.nextInt(ZONES.size()));
                 Login login = Login.draw(new SplittableRandom(SEED + index));
-                String key = dialect.label() + ", " + zone + ", " + login;
+                String key = zone + ", " + login;
                 if (!sessions.containsKey(key)) {
-                    sessions.put(key, new Sessions(ports, dialect, zone, login));
+                    sessions.put(key, new Sessions(ports, zone, login));
                 }
-                compare(sessions.get(key), grammars.get(dialect), random, key, index);
+                compare(sessions.get(key), grammar, random, key, index);
             }
         } finally {
             for (Sessions open : sessions.values()) {

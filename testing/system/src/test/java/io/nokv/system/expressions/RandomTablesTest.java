@@ -28,9 +28,8 @@ import java.util.logging.Level;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Random histories of DDL, changes, queries, transactions and savepoints on permanent tables give PostgreSQL's rows, command tags, SQLSTATEs and
@@ -51,9 +50,9 @@ final class RandomTablesTest {
     }
 
     private static final int STEPS = 120;
-    private static final String OURS = " IN (SELECT relname FROM pg_class WHERE relnamespace = 'nokv'::regnamespace AND relkind = 'r' AND relname NOT IN (%s))";
+    private static final String OURS = " IN (SELECT relname FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relkind = 'r' AND relname NOT IN (%s))";
     private static final String COLUMNS = "SELECT table_name, column_name, data_type, character_maximum_length, numeric_scale, is_nullable,"
-            + " column_default IS NULL FROM information_schema.columns WHERE table_schema = 'nokv' AND table_name"
+            + " column_default IS NULL FROM information_schema.columns WHERE table_schema = 'public' AND table_name"
             + OURS
             + " ORDER BY table_name, ordinal_position";
     private static final String INDEXES = "SELECT indexname, tablename, indexdef FROM pg_indexes WHERE tablename" + OURS
@@ -72,32 +71,28 @@ final class RandomTablesTest {
     /** The names of NoKV's built-in tables, as a list of literals. */
     private String builtIn;
     private RandomNames names;
-    /** The schema of the tables in both systems. */
-    private String schema;
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void historiesMeanWhatTheyMeanInPostgres(boolean inPostgresMode, @TempDir Path directory)
+    @Test
+    void historiesMeanWhatTheyMeanInPostgres( @TempDir Path directory)
             throws IOException, SQLException {
         assumeTrue(PostgresServer.hasBinaries(), "PostgreSQL's binaries are there for Linux on x86-64 only");
         // As in production: Calcite has assertions that its own rewritings break.
         ClassLoader.getSystemClassLoader().setPackageAssertionStatus("org.apache.calcite", false);
         RandomExpressionsTest.QUIET.forEach(logger -> logger.setLevel(Level.SEVERE));
-        try (LocalServer server = inPostgresMode ? LocalServer.start(directory) : LocalServer.start(directory);
+        try (LocalServer server =  LocalServer.start(directory);
                 PostgresServer reference = PostgresServer.start(
                         SourceTree.resolve("testing/system/target/postgres-tables-" + ProcessHandle.current().pid()),
                         Map.of("fsync", "off", "shared_buffers", "16MB", "jit", "off", "log_min_messages", "fatal"))) {
-            schema = inPostgresMode ? "public" : "nokv";
             Login.createAll(server);
-            Login login = Login.draw(new SplittableRandom(RunSeed.get() + schema.hashCode()));
+            Login login = Login.draw(new SplittableRandom(RunSeed.get() ));
             System.out.println("as " + login);
             try (WireClient first = new WireClient(reference.port(), Map.of("user", "postgres"))) {
                 first.run("CREATE DATABASE tables TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C'", false);
             }
             try (WireClient theirs = new WireClient(reference.port(),
-                    Map.of("user", "postgres", "database", "tables", "TimeZone", "UTC", "search_path", schema));
+                    Map.of("user", "postgres", "database", "tables", "TimeZone", "UTC"));
                     WireClient ours = new WireClient(RandomExpressionsTest.port(server.postgresAddress()),
-                            Map.of("user", login.user(), "nokv.dialect", "postgresql", "TimeZone", "UTC"))) {
+                            Map.of("user", login.user(),  "TimeZone", "UTC"))) {
                 postgres = theirs;
                 nokv = ours;
                 postgres.run("CREATE SCHEMA nokv", false);
@@ -127,7 +122,7 @@ final class RandomTablesTest {
         functions.removeAll(newer);
         for (int i = 0; seconds > 0 ? System.nanoTime() - end < 0 : i < histories; i++) {
             // An odd seed means a history with foreign keys.
-            long seed = only != null ? only : ((random.nextLong() + schema.hashCode()) & ~1L) | (i % 2);
+            long seed = only != null ? only : (random.nextLong() & ~1L) | (i % 2);
             Random ofHistory = new Random(seed);
             names = new RandomNames(ofHistory, keywords, restricted, functions);
             Generator statements = seed % 2 == 0
@@ -232,7 +227,7 @@ final class RandomTablesTest {
 
     private List<List<String>> catalog(String query) {
         List<List<String>> rows = compare(
-                new Generated(query.replace("'nokv'", "'" + schema + "'").formatted(builtIn), true, true)).rows();
+                new Generated(query.formatted(builtIn), true, true)).rows();
         log.removeLast();
         return rows;
     }

@@ -1,6 +1,5 @@
 package io.nokv.system.expressions;
 
-import io.nokv.sql.type.Dialect;
 import io.nokv.system.clients.Login;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** One thread's sessions with both servers, for one dialect, time zone and user. */
+/** One thread's sessions with both servers, for one time zone and user. */
 final class Sessions implements AutoCloseable {
     enum Verdict {
         SAME,
@@ -44,35 +43,31 @@ final class Sessions implements AutoCloseable {
 
     private static final int MAX_SIMPLIFICATIONS = 60;
 
-    private final Dialect dialect;
     private final ZoneId zone;
     private final WireClient postgres;
     private final WireClient wire;
     private final JdbcClient jdbc;
     private final Map<String, ByteBuffer> binaryForms = new HashMap<>();
 
-    Sessions(Ports ports, Dialect dialect, String zone, Login login) throws IOException, SQLException {
-        this.dialect = dialect;
+    Sessions(Ports ports, String zone, Login login) throws IOException, SQLException {
         this.zone = ZoneId.of(zone);
         postgres = new WireClient(ports.postgres(),
                 Map.of("user", "postgres", "database", "expressions", "timezone", zone));
         wire = new WireClient(ports.wire(),
-                Map.of("user", login.user(), "timezone", zone, Dialect.SETTING, dialect.label()));
-        jdbc = new JdbcClient(ports.jdbc(), dialect, zone, login);
+                Map.of("user", login.user(), "timezone", zone));
+        jdbc = new JdbcClient(ports.jdbc(), zone, login);
     }
 
     Outcome compare(Node.Call statement, boolean overJdbc, boolean binary) throws IOException {
         Node.Sql sql = Node.Sql.of(statement);
         List<WireClient.Bound> parameters = bind(sql, overJdbc, binary);
-        // The dialects return some values in different types, whose binary forms cannot be compared.
-        boolean binaryResults = binary && dialect == Dialect.POSTGRESQL;
-        postgres.send(sql.postgres(), parameters, binaryResults);
+        postgres.send(sql.postgres(), parameters, binary);
         if (!overJdbc) {
-            wire.send(sql.nokv(), parameters, binaryResults);
+            wire.send(sql.nokv(), parameters, binary);
         }
         Result actual = overJdbc ? jdbc.run(sql) : wire.receive();
         Result expected = postgres.receive();
-        Verdict verdict = judge(actual, expected, new Agreement(dialect, zone, overJdbc, binaryResults));
+        Verdict verdict = judge(actual, expected, new Agreement(zone, overJdbc, binary));
         // Allowed: rejected-statements
         if (verdict == Verdict.REJECTED && !ExpectedRejection.includes(sql, actual)
                 && !hasFailingSubexpression(statement, actual, overJdbc)
