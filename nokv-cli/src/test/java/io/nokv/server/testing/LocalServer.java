@@ -1,6 +1,7 @@
 package io.nokv.server.testing;
 
 import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.server.config.NewMountsSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.Database;
 import io.nokv.server.standalone.StandaloneServer;
@@ -32,6 +33,11 @@ public final class LocalServer implements AutoCloseable {
     /** Returns the default configuration. The system chooses every port, so that servers never compete for one. */
     public static NokvConfig config() {
         return NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0);
+    }
+
+    /** Returns a configuration whose mounts have no blob store, for a client that stores the bytes by itself, or only pretends to. */
+    public static NokvConfig configWithoutBlobStores() {
+        return config().withNewMounts(new NewMountsSection(null, "", null, null, false, null));
     }
 
     /** Starts a server with {@link #config} on a new or existing data directory. */

@@ -227,7 +227,7 @@ final class OldBackupTest {
         assertEquals(List.of("/report"), rows("SELECT path FROM files WHERE size = 5", "--as-of", "" + beforeDeletion));
         List<String> changes = List.of("DELETE FROM files", "CREATE TABLE t (k int)",
                 "CREATE USER ann SUPERUSER PASSWORD 'secret'",
-                "DELETE FROM consumers", "DELETE FROM journals", "CREATE VIEW v AS SELECT 1 AS one",
+                "DELETE FROM nokv.consumers", "DELETE FROM nokv.journals", "CREATE VIEW v AS SELECT 1 AS one",
                 "SELECT * FROM SNAPSHOT_SUBTREE('/')", "INSERT INTO mounts (mount) VALUES ('m')");
         String errors = sql("!set force true\n" + String.join(";\n", changes)).expect(1).err();
         assertEquals(changes.size(), errors.lines().filter(line -> line.contains("25006")).count(), errors);

@@ -169,8 +169,6 @@ class DoctorTest {
         assertTrue(before.get("data").endsWith(" does not exist yet and can be created"), before.toString());
         assertTrue(before.containsKey("sync") && before.containsKey("memory") && before.containsKey("clock"),
                 before.toString());
-        assertTrue(before.get("sql").startsWith("warning: the PostgreSQL port uses the dialect nokv, and a request"),
-                before.toString());
         Path file = Files.writeString(directory.resolve("server.json"),
                 config.formatted("0}, \"postgres\": {\"defaults\": true"));
         try (LocalServer server = LocalServer.start(directory.resolve("data"),

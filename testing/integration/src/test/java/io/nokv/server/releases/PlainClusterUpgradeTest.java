@@ -82,7 +82,7 @@ final class PlainClusterUpgradeTest {
                 "GRANT ALL ON MOUNT \"default\" TO ada, ben");
         sql(1, "ada", "INSERT INTO files (path, type, mode) VALUES ('/vault', 'DIRECTORY', 448)",
                 "INSERT INTO files (path) VALUES ('/vault/key')");
-        sql(0, "root", "SELECT read_version FROM SNAPSHOT_SUBTREE('/', 'before')");
+        sql(0, "root", "SELECT read_version FROM SNAPSHOT_SUBTREE('/', label => 'before')");
         String keys = "SELECT count(*) FROM files%s WHERE name = 'key'";
         assertEquals(List.of("1"), sql(2, "ben", keys.formatted("")));
 
