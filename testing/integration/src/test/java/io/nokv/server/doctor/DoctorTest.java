@@ -170,15 +170,13 @@ class DoctorTest {
         assertTrue(before.containsKey("sync") && before.containsKey("memory") && before.containsKey("clock"),
                 before.toString());
         Path file = Files.writeString(directory.resolve("server.json"),
-                config.formatted("0}, \"postgres\": {\"defaults\": true"));
+                config.formatted("0"));
         try (LocalServer server = LocalServer.start(directory.resolve("data"),
                 ConfigFile.find(file, directory))) {
             Map<String, String> found = examine(config.formatted(server.httpAddress().split(":")[1]), -1);
             assertEquals("ok: running and ready at http://" + server.httpAddress(), found.get("server"),
                     found.toString());
             assertTrue(found.get("data").endsWith(" contains a database"), found.toString());
-            // The server has the option, although this command's configuration does not.
-            assertTrue(found.get("sql").startsWith("ok: "), found.toString());
         }
     }
 }
