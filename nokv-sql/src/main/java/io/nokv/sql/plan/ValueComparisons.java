@@ -79,7 +79,7 @@ final class ValueComparisons {
 
     private void add(Domain domain, RexNode value) {
         switch (value) {
-            case RexDynamicParam parameter -> found.addParameter(domain, parameter.getIndex());
+            case RexDynamicParam parameter -> found.addParameter(domain, parameter.getIndex(), false);
             case RexLiteral literal when literal.getValue() instanceof NlsString text ->
                 found.addConstant(domain, text.getValue());
             case RexLiteral literal when literal.getValue() instanceof Sarg<?> set
@@ -88,9 +88,21 @@ final class ValueComparisons {
                         .forEach(point -> found.addConstant(domain, ((NlsString) point.lowerEndpoint()).getValue()));
             case RexCall array when array.getOperator().getName().equalsIgnoreCase(ArrayFunctions.CONSTRUCTOR) ->
                 array.getOperands().forEach(element -> add(domain, unwrapped(element)));
+            case RexCall text when text.getType().getComponentType() != null && text.getOperands().size() == 1
+                    && Set.of("CAST", "NOKV_ARRAY_OF").contains(text.getOperator().getName()) ->
+                addElements(domain, unwrapped(text.getOperands().getFirst()));
             default -> {
                 // A computed value is not checked.
             }
+        }
+    }
+
+    /** Adds a text that is parsed as an array. */
+    private void addElements(Domain domain, RexNode array) {
+        if (array instanceof RexDynamicParam parameter) {
+            found.addParameter(domain, parameter.getIndex(), true);
+        } else if (array instanceof RexLiteral literal && literal.getValue() instanceof NlsString text) {
+            found.addConstant(domain, ComparedValues.parseArray(text.getValue()));
         }
     }
 

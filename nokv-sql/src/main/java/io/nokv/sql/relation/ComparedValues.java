@@ -1,10 +1,13 @@
 package io.nokv.sql.relation;
 
+import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.array.ArrayValue;
 import io.nokv.sql.catalog.ColumnValues;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Casts;
+import io.nokv.sql.expr.DataTypes;
+import java.time.ZoneOffset;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -43,7 +46,8 @@ public final class ComparedValues {
         }
     }
 
-    private record Parameter(Domain domain, int index) {}
+    /** @param isArrayText whether the parameter is a text that is parsed as an array */
+    private record Parameter(Domain domain, int index, boolean isArrayText) {}
 
     private final Set<Invalid> constants = new LinkedHashSet<>();
     private final Set<Parameter> parameters = new LinkedHashSet<>();
@@ -52,8 +56,17 @@ public final class ComparedValues {
         domain.invalid(value).forEach(constants::add);
     }
 
-    public void addParameter(Domain domain, int index) {
-        parameters.add(new Parameter(domain, index));
+    public void addParameter(Domain domain, int index, boolean isArrayText) {
+        parameters.add(new Parameter(domain, index, isArrayText));
+    }
+
+    /** Returns the array that a text stands for, or null if it is malformed. The statement then reports that itself. */
+    public static @Nullable Object parseArray(String text) {
+        try {
+            return DataTypes.of(Column.Type.TEXT_ARRAY).parse(text, ZoneOffset.UTC);
+        } catch (SqlFailure _) {
+            return null;
+        }
     }
 
     /**
@@ -77,7 +90,10 @@ public final class ComparedValues {
         }
         Object[] values = bound.get();
         parameters.stream().filter(each -> each.index < values.length)
-                .flatMap(each -> each.domain.invalid(values[each.index])).findFirst().ifPresent(invalid -> {
+                .flatMap(each -> each.domain.invalid(each.isArrayText && values[each.index] instanceof String text
+                        ? parseArray(text)
+                        : values[each.index]))
+                .findFirst().ifPresent(invalid -> {
                     throw invalid.failure();
                 });
     }

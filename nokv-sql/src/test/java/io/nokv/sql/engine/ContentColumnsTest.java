@@ -133,12 +133,12 @@ class ContentColumnsTest {
     }
 
     @Test
-    void releasedStatementsDoNotSeeTheColumns() {
+    void ordinaryColumnsOfTheSameQueryTakePrecedence() {
         sql.update("CREATE TEMP TABLE t AS SELECT '/d/blob' AS p, 'mine' AS location, 'text' AS content");
         assertFalse(sql.columns("SELECT * FROM files").toString().contains("location"));
         assertAll(returns("s3://b/k", "SELECT location FROM files JOIN contents USING (inode) WHERE name = 'remote'"),
                 returns("mine|text", "SELECT location, content FROM files JOIN t ON path = p"),
-                () -> assertEquals("42702", sql.state("SELECT (SELECT location FROM files WHERE path = p) FROM t")),
+                returns("s3://b/k", "SELECT (SELECT location FROM files WHERE name = 'remote') FROM t"),
                 returns("blob", "SELECT name AS location FROM files ORDER BY location LIMIT 1"),
                 returns("mine", "UPDATE files SET mode = 256 FROM t WHERE path = p RETURNING location"));
     }

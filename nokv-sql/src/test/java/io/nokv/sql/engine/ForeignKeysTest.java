@@ -93,7 +93,7 @@ final class ForeignKeysTest {
     void withoutLocksTheSecondCommitFails(String begin) {
         for (boolean childFirst : List.of(true, false)) {
             succeed(a, "DELETE FROM c", begin, "INSERT INTO c SELECT id, id FROM p");
-            succeed(b, "BEGIN", "DELETE FROM p");
+            succeed(b, REPEATABLE_READ, "DELETE FROM p");
             assertEquals(DONE, run(childFirst ? a : b, "COMMIT"));
             assertEquals("40001", run(childFirst ? b : a, "COMMIT"));
         }

@@ -156,7 +156,8 @@ final class RowLocksTest {
     @Test
     void movingToTheLatestVersionDoesNotHideAConflict() {
         run(a, grow(1));
-        run(other, grow(1));
+        long inode = Long.parseLong(run(other, "SELECT INODE_OF('/q/1')"));
+        SQL.fs.apply(new Mutation.SetAttr(NamespaceUnderTest.MOUNT, inode, null, 5, null, null, null, null, null));
         assertEquals("40001", run(a, file(2, "FOR UPDATE")));
         assertEquals("40001", run(a, "COMMIT"));
 
@@ -202,6 +203,7 @@ final class RowLocksTest {
     @Test
     @Tag(Tier.SYSTEM)
     void aPlainChangeAfterAReadDoesNotOverwriteTheChangeThatItWaitedFor() {
+        b.setIsolation("repeatable read");
         assertEquals("0", run(b, file(1, "")));
         run(a, file(1, "FOR UPDATE"));
         run(a, grow(1));

@@ -39,6 +39,8 @@ final class SelectedRowsTest {
     private SqlUnderTest sql;
     private SqlSession a;
     private SqlSession b;
+    /** The start of the transaction of {@link #commitAfter}. */
+    private String begin = "BEGIN";
 
     @BeforeEach
     void open() {
@@ -72,7 +74,7 @@ final class SelectedRowsTest {
     /** Runs {@code own} in a transaction, during which {@code concurrent} commits. Returns the outcome of the commit. */
     private String commitAfter(String own, String concurrent) {
         reset();
-        run(b, "BEGIN");
+        run(b, begin);
         // This write comes first, so that a staging store has spilled before the statement, and a lock is followed by a commit.
         assertEquals("changed 2", run(b, "INSERT INTO files (path) VALUES ('/one'), ('/two')"));
         assertTrue(run(b, own).matches("(changed )?[1-9]"), own);
@@ -194,6 +196,8 @@ final class SelectedRowsTest {
 
     @Test
     void anAssignmentOfTheSameValueConflictsInBothOrders() {
+        // At READ COMMITTED, the second writer would wait.
+        begin = "BEGIN ISOLATION LEVEL REPEATABLE READ";
         String running = "UPDATE files SET xattrs = '{\"user.state\": \"running\"}' WHERE name = 'f'";
         String directory = "UPDATE files SET mtime_ns = 5 WHERE name = 'e'";
         assertAll(Stream.of("files SET xattrs = '{\"user.state\": \"ready\"}'", "files SET path = path",

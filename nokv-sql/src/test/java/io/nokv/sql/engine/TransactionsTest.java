@@ -85,6 +85,7 @@ final class TransactionsTest {
 
     @Test
     void aTransactionReadsAtOneVersion() {
+        List.of(sql.session, other).forEach(session -> session.setIsolation("repeatable read"));
         sql.session.setAutoCommit(false);
         assertEquals(3L, count(sql.session));
         sql.update(other, ADD, "d");
@@ -95,6 +96,7 @@ final class TransactionsTest {
 
     @Test
     void twoTransactionsThatMakeTheSameNameConflict() {
+        List.of(sql.session, other).forEach(session -> session.setIsolation("repeatable read"));
         sql.session.setAutoCommit(false);
         other.setAutoCommit(false);
         sql.update(ADD, "d");
@@ -108,6 +110,7 @@ final class TransactionsTest {
 
     @Test
     void twoTransactionsThatChangeTheSameInodeConflict() {
+        List.of(sql.session, other).forEach(session -> session.setIsolation("repeatable read"));
         sql.session.setAutoCommit(false);
         other.setAutoCommit(false);
         sql.update("UPDATE entries SET size = 1 WHERE parent = 16777216 AND name = 'a'");

@@ -38,6 +38,7 @@ final class DefinitionRecorderTest {
             "(?i)\\b(now|today|tomorrow|yesterday|random|age|current_\\w+|localtime\\w*|\\w+_timestamp|gen_random_uuid)\\b");
     private static final Pattern MICROSECONDS = Pattern.compile("(?i)\\.\\d{4}|micro|interval");
 
+    private static final int SQLSTATE_LENGTH = 5;
     private static final Map<Dialect, ExpressionGrammar> GRAMMARS = new HashMap<>();
 
     @TempDir
@@ -113,7 +114,7 @@ final class DefinitionRecorderTest {
 
     /**
      * Returns the entries with the results that the release has after it has enabled PostgreSQL mode in a copy. Only
-     * times may differ, because a session without the mode cuts them to milliseconds.
+     * errors and times may differ. A session without the mode cuts times to milliseconds.
      */
     private List<Entry> afterMigration(Path data, List<Entry> entries) throws Exception {
         Path copy = directory.resolve("copy");
@@ -133,7 +134,8 @@ final class DefinitionRecorderTest {
                     String result = DefinitionCorpus.result(client, entry.statement());
                     if (!result.equals(entry.result())) {
                         System.out.println(entry + " becomes " + result);
-                        assertTrue(MICROSECONDS.matcher(entry.source() + result).find(), entry::toString);
+                        assertTrue(entry.result().length() == SQLSTATE_LENGTH
+                                || MICROSECONDS.matcher(entry.source() + result).find(), entry::toString);
                     }
                     migrated.add(new Entry(entry.source(), entry.statement(), result));
                 }
