@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.RowLockRequest;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.testing.Tier;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -172,17 +173,18 @@ final class MigrationsTest extends DefinitionFixture {
     }
 
     @Test
-    void aTableFromAQueryStoresLongerValuesAndWarnsOfThat() {
+    void aTableFromAQueryHasOnlyTheLimitsThatEveryRowInherits() {
         execute("CREATE TABLE sized (v varchar(3), n numeric(4, 1))", "CREATE VIEW shown AS TABLE sized");
-        for (String query : List.of("SELECT v, n * 2 AS n FROM shown", "SELECT 'x' AS v, n FROM sized GROUP BY n",
+        Map.of("SELECT v, n * 2 AS n FROM shown", "character varying(3), numeric",
+                "SELECT 'x'::text AS v, n FROM sized GROUP BY n", "text, numeric(4,1)",
                 "WITH w AS (TABLE sized) SELECT * FROM w UNION ALL SELECT v, 1.5 FROM sized",
-                "SELECT * FROM (VALUES ('a'::char(2), 1.5)) s (v, n) LIMIT 0")) {
-            execute("CREATE TABLE derived AS " + query);
-            noticed("does not keep the limits");
-            execute("INSERT INTO derived VALUES ('longer', 1.25)");
-            check("longer1.25", "SELECT concat(v, n) FROM derived");
-            execute("DROP TABLE derived");
-        }
+                "character varying(3), numeric", "SELECT * FROM (VALUES ('a'::char(2), 1.5)) s (v, n) LIMIT 0",
+                "character(2), numeric").forEach((query, types) -> {
+                    execute("CREATE TABLE derived AS " + query);
+                    check(types, "SELECT string_agg(format_type(atttypid, atttypmod), ', ' ORDER BY attnum)"
+                            + " FROM pg_attribute WHERE attrelid = 'derived'::regclass AND attnum > 0");
+                    execute("DROP TABLE derived");
+                });
     }
 
     @Test

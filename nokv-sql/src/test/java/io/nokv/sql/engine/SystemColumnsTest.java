@@ -4,10 +4,8 @@ import static io.nokv.fsmeta.exec.NamespaceUnderTest.MOUNT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.ROOT;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.exec.TestStore;
-import io.nokv.sql.api.SqlFailure;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -70,51 +68,32 @@ class SystemColumnsTest {
     }
 
     @Test
-    void anOuterColumnMakesTheNameAmbiguous() {
+    void aSubqueryReadsItsOwnSystemColumn() {
         createPending();
-        SqlFailure failure = sql.failure("DELETE FROM pending WHERE checksum IN (SELECT checksum FROM files)");
-        assertEquals("42702", failure.sqlState());
-        assertTrue(failure.getMessage().contains("write files.checksum for the system column"), failure::getMessage);
-        assertEquals("42702",
-                sql.state("SELECT (SELECT changed_fields FROM changes) FROM (VALUES (7)) v(changed_fields)"));
-        assertEquals("42702",
-                sql.state("DELETE FROM pending WHERE etag IN (SELECT etag FROM files f WHERE f.etag IS NOT NULL)"));
-        for (String compared : List.of("etag IN (SELECT lower(etag)", "etag IN (SELECT etag::text AS e",
-                "(etag, 1) IN (SELECT etag, size")) {
-            assertEquals("42702",
-                    sql.state("DELETE FROM pending WHERE " + compared + " FROM files f WHERE f.etag IS NOT NULL)"));
+        for (String compared : List.of("etag IN (SELECT etag", "etag IN (SELECT lower(etag)",
+                "etag IN (SELECT etag::text AS e")) {
+            assertAll(returns("1", "SELECT id FROM pending WHERE " + compared + " FROM files f WHERE f.etag IS NOT NULL)"));
         }
-        assertAll(returns("1 2", "SELECT id FROM pending ORDER BY 1"),
-                returns("true false", "SELECT (SELECT bool_or(f.etag = etag) FROM files f) FROM pending ORDER BY id"),
+        assertAll(returns("true true", "SELECT (SELECT bool_or(f.etag = etag) FROM files f) FROM pending ORDER BY id"),
                 returns("1", "SELECT id FROM pending WHERE etag IN (SELECT files.etag FROM files)"),
-                returns("1", "SELECT id FROM pending WHERE EXISTS (SELECT FROM files f WHERE f.etag = etag)"),
-                returns("1", "SELECT id FROM pending WHERE EXISTS (SELECT FROM files f WHERE etag = f.etag)"),
+                returns("1", "SELECT id FROM pending WHERE EXISTS (SELECT FROM files f WHERE etag = pending.etag)"),
                 returns("1", "SELECT id FROM pending JOIN files f ON f.etag = etag"));
     }
 
     @Test
-    void aComparisonWithOnlyTheOuterColumnFailsForEverySystemColumn() {
+    void theRuleHoldsForEverySystemColumn() {
         sql.update("CREATE TABLE pending (source_path text, creator text)");
         sql.update("INSERT INTO pending VALUES ('/never/imported', 'ada')");
         for (String condition : List.of("source_path IN (SELECT source_path FROM files)",
-                "creator NOT IN (SELECT lower(creator) FROM files)",
+                "creator IN (SELECT lower(creator) FROM files)",
                 "creator = ANY (SELECT creator FROM files ORDER BY 1 LIMIT 5)",
-                "creator <> ALL (SELECT 'x' UNION SELECT creator FROM files)")) {
-            assertEquals("42702", sql.state("DELETE FROM pending WHERE " + condition), condition);
+                "creator = ANY (SELECT 'x' UNION SELECT creator FROM files)")) {
+            assertEquals(0, sql.update("DELETE FROM pending WHERE " + condition), condition);
         }
         assertAll(returns("0", "SELECT count(*) FROM pending WHERE source_path IN (SELECT f.source_path FROM files f)"),
-                returns("1",
+                returns("0",
                         "SELECT count(*) FROM pending WHERE 'f' IN (SELECT name FROM files WHERE creator = 'ada')"),
-                returns("ada", "SELECT (SELECT creator FROM files) FROM pending"));
-    }
-
-    @Test
-    void aStoredViewKeepsItsRowsAndLoadsFromADump() {
-        createPending();
-        String view = "CREATE VIEW v AS SELECT id FROM pending WHERE etag IN (SELECT etag FROM files)";
-        assertEquals("42702", sql.state(view));
-        List.of("SET check_function_bodies = false", view, "RESET check_function_bodies").forEach(sql::update);
-        assertAll(returns("1 2", "SELECT id FROM v ORDER BY 1"));
+                returns("true", "SELECT (SELECT creator FROM files) IS DISTINCT FROM 'ada' FROM pending"));
     }
 
     @Test

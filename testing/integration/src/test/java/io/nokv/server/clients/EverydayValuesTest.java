@@ -13,8 +13,6 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLWarning;
-import java.sql.Statement;
 import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.util.UUID;
@@ -102,41 +100,6 @@ final class EverydayValuesTest {
             String query = "SELECT pg_size_pretty(avg(size)) FROM (VALUES (1), (%d)) v(size)";
             assertEquals("1.5 bytes", run(connection, query.formatted(2)));
             assertEquals("49 kB", run(connection, query.formatted(100_000)));
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"nokv", "text"})
-    void anIgnoredReadCommittedSendsANotice(String client) throws SQLException {
-        try (Connection connection = connect(client)) {
-            assertEquals("nokv", run(connection, "SHOW nokv.dialect"));
-            assertNull(notice(connection, "BEGIN ISOLATION LEVEL REPEATABLE READ"));
-            assertNull(notice(connection, "ROLLBACK"));
-            assertTrue(notice(connection, "BEGIN ISOLATION LEVEL READ COMMITTED").getMessage()
-                    .matches(".*READ COMMITTED is ignored.*nokv postgres-mode.*"));
-            assertNull(notice(connection, "SELECT 1"));
-            assertEquals("repeatable read", run(connection, "SHOW transaction_isolation"));
-            assertNull(notice(connection, "ROLLBACK"));
-            assertNull(notice(connection, "SET nokv.read_committed = on"));
-            assertNull(notice(connection, "BEGIN ISOLATION LEVEL READ COMMITTED"));
-        }
-    }
-
-    @Test
-    void aRequestOfTheDriverSendsTheNoticeWithTheNextQuery() throws SQLException {
-        try (Connection connection = connect("nokv")) {
-            connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-            connection.setAutoCommit(false);
-            assertTrue(notice(connection, "SELECT 1").getMessage().contains("READ COMMITTED is ignored"));
-            connection.commit();
-            assertNull(notice(connection, "SELECT 1"));
-        }
-    }
-
-    private static SQLWarning notice(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-            return statement.getWarnings();
         }
     }
 }

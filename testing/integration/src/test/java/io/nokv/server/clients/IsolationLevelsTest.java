@@ -31,7 +31,6 @@ class IsolationLevelsTest {
     private static final String SHARE = "SELECT 1 FROM files WHERE path = '/data/a' FOR SHARE";
     private static final String LEVEL = "SHOW transaction_isolation";
     private static final String BEGIN = "BEGIN ISOLATION LEVEL READ COMMITTED";
-    private static final String ENABLE = "SET nokv.read_committed = on";
 
     private Connection other;
 
@@ -50,7 +49,7 @@ class IsolationLevelsTest {
     @EnumSource(Protocol.class)
     void readCommittedSeesOtherCommitsAndItsOwnWrites(Protocol protocol) throws SQLException {
         try (Connection c = protocol.connect(SERVER, "ada")) {
-            execute(c, ENABLE, BEGIN, "INSERT INTO files (path) VALUES ('/out/own')", "SAVEPOINT s",
+            execute(c, BEGIN, "INSERT INTO files (path) VALUES ('/out/own')", "SAVEPOINT s",
                     "DECLARE before CURSOR FOR " + ClientServer.WRITTEN);
             execute(other, "INSERT INTO files (path) VALUES ('/out/_SUCCESS')");
             assertEquals(List.of("_SUCCESS", "counter", "own"), rows(c, ClientServer.WRITTEN));
@@ -65,7 +64,6 @@ class IsolationLevelsTest {
     @EnumSource(Protocol.class)
     void theDriverRequestsReadCommitted(Protocol protocol) throws SQLException {
         try (Connection c = protocol.connect(SERVER, "ada")) {
-            execute(c, ENABLE);
             c.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
             c.setAutoCommit(false);
             for (int size = 0; size < 2; size++) {
@@ -80,25 +78,10 @@ class IsolationLevelsTest {
 
     @ParameterizedTest
     @EnumSource(Protocol.class)
-    void withoutTheSettingOrTheRequestATransactionKeepsItsVersion(Protocol protocol) throws SQLException {
-        try (Connection c = protocol.connect(SERVER, "ada")) {
-            for (String[] start : List.of(new String[]{BEGIN}, new String[]{ENABLE, "BEGIN"})) {
-                execute(c, start);
-                String before = run(c, SIZE);
-                execute(other, INCREMENT);
-                assertEquals(before, run(c, SIZE));
-                assertEquals("repeatable read", run(c, LEVEL));
-                execute(c, "COMMIT");
-            }
-        }
-    }
-
-    @ParameterizedTest
-    @EnumSource(Protocol.class)
     void aWriteAtReadCommittedWaitsAndLosesNoUpdate(Protocol protocol) throws SQLException {
         try (Connection c = protocol.connect(SERVER, "ada")) {
-            execute(c, ENABLE, BEGIN, SIZE);
-            execute(other, ENABLE, BEGIN, INCREMENT);
+            execute(c, BEGIN, SIZE);
+            execute(other, BEGIN, INCREMENT);
             CompletableFuture<String> second = startWaiting(c, INCREMENT + " RETURNING size");
             execute(other, "COMMIT");
             assertEquals("2", second.join());
@@ -110,7 +93,7 @@ class IsolationLevelsTest {
     @Test
     void workersAtReadCommittedShareAMissingDirectory() throws SQLException {
         try (Connection c = SERVER.connect("ada")) {
-            execute(c, ENABLE, BEGIN, "INSERT INTO files (path) VALUES ('/out/new/a')");
+            execute(c, BEGIN, "INSERT INTO files (path) VALUES ('/out/new/a')");
             execute(other, "INSERT INTO files (path) VALUES ('/out/new/b')");
             assertEquals("2", run(c, "SELECT count(*) FROM SUBTREE('/out/new')"));
             execute(c, "COMMIT");
@@ -132,14 +115,14 @@ class IsolationLevelsTest {
     void aTransactionNeverReportsMoreThanItProvides(Protocol protocol) throws SQLException {
         try (Connection c = protocol.connect(SERVER, "ada")) {
             for (String report : List.of(LEVEL, "SELECT current_setting('transaction_isolation')")) {
-                execute(c, "BEGIN");
+                execute(c, "BEGIN ISOLATION LEVEL REPEATABLE READ");
                 assertEquals("repeatable read", run(c, report));
                 assertEquals("40001", overwrite(c));
 
                 execute(c, "BEGIN", SIZE);
                 execute(other, INCREMENT);
                 execute(c, SHARE);
-                assertEquals(run(other, SIZE), run(c, SIZE), "a locking clause advances a default transaction");
+                assertEquals(run(other, SIZE), run(c, SIZE), "the default level is READ COMMITTED");
                 assertEquals("read committed", run(c, report));
                 assertEquals(Connection.TRANSACTION_READ_COMMITTED, c.getTransactionIsolation());
                 assertEquals("25001", run(c, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ"));
@@ -178,7 +161,7 @@ class IsolationLevelsTest {
                     "INSERT INTO files (path, inode) VALUES ('/out/own/link', INODE_OF('/out/counter'))");
             try (Connection c = SERVER.connect("remover")) {
                 assertEquals("NSACC", run(c, "SELECT 1 FROM files WHERE path = '/out/own/link' FOR UPDATE"));
-                execute(c, ENABLE, BEGIN);
+                execute(c, BEGIN);
                 assertEquals("link", run(c, "DELETE FROM files WHERE path = '/out/own/link' RETURNING name"));
                 assertEquals("NSACC", run(c, INCREMENT));
             } finally {

@@ -88,17 +88,17 @@ class SessionCommandsTest {
     @EnumSource(Protocol.class)
     void settingsTakeEffect(Protocol protocol) throws SQLException {
         try (Connection c = protocol.connect(SERVER, "ada")) {
-            execute(c, "SET TIME ZONE 'Asia/Tokyo'", "SET nokv.dialect = postgresql");
+            execute(c, "SET TIME ZONE 'Asia/Tokyo'");
             assertEquals("9", run(c, "SELECT extract(hour FROM mtime)::int FROM files WHERE path = '/data/a'"));
             assertEquals("107 bytes", run(c, "SELECT pg_size_pretty(avg(size)::numeric(10)) FROM SUBTREE('/data')"));
             assertEquals("x", run(c, "SELECT set_config('application_name', 'x', false)"));
             assertEquals("22012", run(c, "SELECT set_config('application_name', 'y', false), 1 / (size - 1) FROM files"
                     + " WHERE path = '/data/a'"));
             assertEquals("x", run(c, "SHOW application_name"));
-            execute(c, "SET statement_timeout = 1");
+            execute(c, "SET search_path = nokv", "SET statement_timeout = 1");
             assertEquals("57014", run(c, ClientServer.ENDLESS));
             execute(c, "RESET ALL");
-            assertEquals("nokv", run(c, "SHOW nokv.dialect"));
+            assertEquals("public, nokv", run(c, "SHOW search_path"));
             assertEquals("42704", run(c, "SET nonsense = 1"));
             assertEquals("55P02", run(c, "SET server_version = 1"));
         }
@@ -170,24 +170,22 @@ class SessionCommandsTest {
     void aUserStartsWithTheStoredSettings(Protocol protocol) throws SQLException {
         try (Connection root = protocol.connect(SERVER, "root"); Connection ada = protocol.connect(SERVER, "ada")) {
             execute(root, "CREATE USER tuned PASSWORD 'secret' UID 7 GID 7",
-                    "ALTER USER tuned SET nokv.dialect = postgresql",
+                    "ALTER USER tuned SET lock_timeout = '5s'",
                     "ALTER ROLE tuned SET search_path TO nokv, public", "GRANT SELECT ON MOUNT \"default\" TO tuned");
             try {
-                assertEquals(List.of("{nokv.dialect=postgresql,\"search_path=nokv, public\"}"),
+                assertEquals(List.of("{lock_timeout=5s,\"search_path=nokv, public\"}"),
                         rows(root, "SELECT rolconfig::text FROM pg_roles WHERE rolname = 'tuned'"));
-                assertEquals("22023", run(root, "ALTER USER tuned SET nokv.dialect = oracle"));
+                assertEquals("22023", run(root, "ALTER USER tuned SET nokv.dialect = nokv"));
                 assertEquals("42704", run(root, "ALTER USER tuned SET nonsense = 1"));
                 assertEquals("0A000", run(root, "ALTER USER tuned SET transaction_read_only = on"));
                 assertEquals("42501", run(ada, "ALTER USER tuned RESET ALL"));
-                try (Connection tuned = protocol.connect(SERVER, "tuned");
-                        Connection choosing = SERVER.connectNatively("tuned", "?dialect=nokv")) {
-                    execute(tuned, "SET nokv.dialect = nokv", "RESET nokv.dialect");
-                    assertEquals("postgresql", run(tuned, "SHOW nokv.dialect"));
-                    assertEquals("nokv", run(choosing, "SHOW nokv.dialect"));
-                    execute(tuned, "ALTER USER tuned RESET nokv.dialect");
+                try (Connection tuned = protocol.connect(SERVER, "tuned")) {
+                    execute(tuned, "SET lock_timeout = 1", "RESET lock_timeout");
+                    assertEquals("5s", run(tuned, "SHOW lock_timeout"));
+                    execute(tuned, "ALTER USER tuned RESET lock_timeout");
                 }
                 try (Connection tuned = protocol.connect(SERVER, "tuned")) {
-                    assertEquals("nokv", run(tuned, "SHOW nokv.dialect"));
+                    assertEquals("0", run(tuned, "SHOW lock_timeout"));
                     assertEquals("nokv, public", run(tuned, "SHOW search_path"));
                 }
             } finally {

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Partial restores between databases with and without PostgreSQL mode. */
+/** Partial restores keep the names and the dialects of definitions. */
 @Tag(Tier.SYSTEM)
-final class RestoredModeTest {
+final class RestoredDialectsTest {
     @TempDir
     private Path directory;
 
@@ -38,8 +38,7 @@ final class RestoredModeTest {
     }
 
     @Test
-    void aNewDatabaseTakesTheModeAndAnExistingOneRejectsWhatNeedsIt() {
-        nokv("original", "postgres-mode", "--enable").expect(0);
+    void aTableWithABuiltInNameKeepsItsViews() {
         nokv("original", "sql", "-e",
                 "CREATE TABLE sessions AS SELECT 1 AS a, 2 AS b; CREATE VIEW v AS SELECT a FROM sessions; INSERT INTO files (path) VALUES ('/f');"
                         + " ALTER TABLE sessions RENAME a TO c; ALTER TABLE sessions RENAME b TO a")
@@ -48,26 +47,19 @@ final class RestoredModeTest {
         nokv("fresh", "restore", backups, "--mount", "default").expect(0);
         check("1", "fresh", "SELECT count(*) FROM sessions");
         check("1", "fresh", "TABLE v");
-        check("0", "existing", "SELECT count(*) FROM files");
-        String error = nokv("existing", "restore", backups, "--mount", "default").expect(1).err();
-        assertTrue(error.contains("only the backup is in PostgreSQL mode"), error);
-        check("0", "existing", "SELECT count(*) FROM files");
     }
 
     @Test
-    void aViewWithoutADialectNeedsOneInTheOtherMode() {
+    void aViewWithoutADialectHasTheDefaultOfItsDatabaseOrTheChosenOne() {
         try (Database database = Database.open(directory.resolve("original"), DatabaseOptions.defaults())) {
-            database.namespace().storedViews().put("default", "v", "SELECT 5::float8::text",
-                    List.of(new StoredView.Field("n", "TEXT")), false);
+            database.namespace().storedViews().put("default", "v", "SELECT concat(true)",
+                    List.of(new StoredView.Field("n", "VARCHAR")), false);
         }
         String backups = backUp();
-        nokv("target", "postgres-mode", "--enable").expect(0);
-        String error = nokv("target", "restore", backups, "--mount", "default").expect(1).err();
-        assertTrue(error.contains("view v has recorded no dialect"), error);
-        nokv("target", "restore", backups, "--mount", "default", "--dialect", "mysql").expect(2);
-        nokv("target", "restore", backups, "--mount", "default", "--dialect", "nokv").expect(0);
-        check("5.0", "target", "TABLE v");
-        String preview = nokv("original", "postgres-mode", "--dialect", "postgresql").expect(0).out();
-        assertTrue(preview.contains("view v in mount default keeps the dialect postgresql"), preview);
+        nokv("plain", "restore", backups, "--mount", "default").expect(0);
+        check("t.", "plain", "SELECT n || '.' FROM v");
+        nokv("chosen", "restore", backups, "--mount", "default", "--dialect", "mysql").expect(2);
+        nokv("chosen", "restore", backups, "--mount", "default", "--dialect", "nokv").expect(0);
+        check("true.", "chosen", "SELECT n || '.' FROM v");
     }
 }
