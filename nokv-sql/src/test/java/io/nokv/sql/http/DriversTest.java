@@ -283,7 +283,8 @@ public class DriversTest {
         try (Connection c = fixture.connect(way); Connection other = fixture.connect(way)) {
             assertTrue(c.getAutoCommit());
             assertFalse(c.isReadOnly());
-            assertEquals(Connection.TRANSACTION_REPEATABLE_READ, c.getTransactionIsolation());
+            assertEquals(Connection.TRANSACTION_READ_COMMITTED, c.getTransactionIsolation());
+            c.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
             c.setAutoCommit(false);
             assertFalse(c.getAutoCommit());
             update(c, TestSql.insert("a", 1));
@@ -429,7 +430,7 @@ public class DriversTest {
                 }
                 assertEquals(10, n);
             }
-            assertEquals(List.of("ALL_MOUNTS", "NOKV"), values(lists.getSchemas(), "TABLE_SCHEM"));
+            assertEquals(List.of("ALL_MOUNTS", "NOKV", "PUBLIC"), values(lists.getSchemas(), "TABLE_SCHEM"));
             assertEquals(List.of("ALL_MOUNTS"),
                     values(lists.getTables(null, "ALL_MOUNTS", "entries", null), "TABLE_SCHEM"));
             assertEquals(List.of("ALL_MOUNTS", "NOKV"),

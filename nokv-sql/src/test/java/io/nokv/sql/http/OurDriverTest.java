@@ -518,6 +518,7 @@ class OurDriverTest {
             update(c, TestSql.insert("a", 1));
             assertThrows(SQLIntegrityConstraintViolationException.class,
                     () -> s.executeUpdate(TestSql.insert("a", 1)));
+            c.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
             c.setAutoCommit(false);
             update(c, TestSql.grow("a"));
             update(other, TestSql.grow("a"));

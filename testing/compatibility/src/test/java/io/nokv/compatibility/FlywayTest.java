@@ -18,24 +18,30 @@ import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
 import org.flywaydb.core.api.configuration.FluentConfiguration;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** Flyway with its default settings, on a database in PostgreSQL mode. */
+/** Flyway with its default settings, through pgJDBC and through NoKV's driver. */
 @Tag(Tier.SYSTEM)
 class FlywayTest {
-    @Test
-    void migratesValidatesAndCleans(@TempDir Path data, @TempDir Path scripts) throws IOException, SQLException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void migratesValidatesAndCleans(boolean withPgJdbc, @TempDir Path data, @TempDir Path scripts)
+            throws IOException, SQLException {
         Files.writeString(scripts.resolve("V1__create.sql"),
                 "CREATE TABLE snapshots (id serial PRIMARY KEY, taken timestamptz DEFAULT now());\n"
                         + "CREATE TABLE sessions (id int REFERENCES snapshots);\nINSERT INTO snapshots DEFAULT VALUES;");
         Files.writeString(scripts.resolve("V2__label.sql"),
                 "ALTER TABLE snapshots ADD label text;\nCREATE INDEX ON snapshots (label);");
         try (LocalServer server = LocalServer.start(data)) {
-            server.database().namespace().enablePostgresMode();
             String url = "jdbc:postgresql://" + server.postgresAddress()
                     + "/default?connectTimeout=0&sslResponseTimeout=600000";
-            FluentConfiguration config = Flyway.configure().dataSource(url, "ada", "")
+            FluentConfiguration config = (withPgJdbc
+                    ? Flyway.configure().dataSource(url, "ada", "")
+                    : Flyway.configure().dataSource(
+                            new DriverManagerDataSource("jdbc:nokv://" + server.jdbcAddress() + "/default?user=ada")))
                     .locations("filesystem:" + scripts);
             assertEquals(2, config.load().migrate().migrationsExecuted);
             assertEquals(0, config.load().migrate().migrationsExecuted);

@@ -69,13 +69,13 @@ class HikariCpTest {
         config.setAutoCommit(false);
         config.setReadOnly(true);
         config.setTransactionIsolation("TRANSACTION_REPEATABLE_READ");
-        config.setSchema("NOKV");
+        config.setSchema("public");
         config.setUsername("someone");
         config.addDataSourceProperty("fetchSize", "100");
         try (HikariDataSource pool = new HikariDataSource(config); Connection c = pool.getConnection()) {
             assertTrue(c.isReadOnly());
             assertFalse(c.getAutoCommit());
-            assertEquals("NOKV", c.getSchema());
+            assertEquals("public", c.getSchema());
             try (ResultSet r = c.createStatement().executeQuery("SELECT CURRENT_USER")) {
                 assertTrue(r.next());
                 assertEquals("someone", r.getString(1));

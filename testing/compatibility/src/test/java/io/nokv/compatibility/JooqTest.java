@@ -126,7 +126,7 @@ class JooqTest {
     @Test
     void tablesAndColumns() throws SQLException {
         try (Connection c = SERVER.connect()) {
-            Table<?> entries = jooq(c, SQLDialect.DEFAULT).meta().getTables("entries").getFirst();
+            Table<?> entries = jooq(c, SQLDialect.POSTGRES).meta().getTables("entries").getFirst();
             assertEquals(Long.class, entries.field("size").getType());
             assertEquals(List.of("mount", "parent", "name"),
                     entries.getPrimaryKey().getFields().stream().map(Field::getName).toList());

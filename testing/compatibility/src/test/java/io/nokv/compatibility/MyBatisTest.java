@@ -60,7 +60,7 @@ class MyBatisTest {
         int add(@Param("name") String name, @Param("size") long size);
 
         @Insert("INSERT INTO entries (parent, name) VALUES (INODE_OF('/data'), #{name})")
-        @Options(useGeneratedKeys = true, keyProperty = "inode")
+        @Options(useGeneratedKeys = true, keyProperty = "inode", keyColumn = "inode")
         int make(Made made);
 
         @Delete("DELETE FROM entries WHERE parent = INODE_OF('/data') AND name = #{name}")

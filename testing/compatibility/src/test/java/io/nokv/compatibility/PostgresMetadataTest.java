@@ -61,16 +61,16 @@ class PostgresMetadataTest {
                         .executeQuery("SELECT c.column_name, current_schema FROM information_schema.columns c"
                                 + " JOIN pg_catalog.pg_namespace n ON n.nspname = c.table_schema"
                                 + " JOIN pg_catalog.pg_class r ON r.relnamespace = n.oid AND r.relname = c.table_name"
-                                + " WHERE c.table_schema = 'nokv' AND c.table_schema = ANY(current_schemas(false))"
+                                + " WHERE c.table_schema = 'nokv' AND c.table_schema = ANY(current_schemas(true))"
                                 + " AND c.table_name = 'dentries' AND c.ordinal_position = 1")) {
             assertTrue(found.next());
-            assertEquals("mount nokv", found.getString(1) + " " + found.getString(2));
+            assertEquals("mount public", found.getString(1) + " " + found.getString(2));
         }
     }
 
     @Test
     void schemasDatabasesAndTypesAreListed() throws SQLException {
-        assertEquals(List.of("all_mounts", "information_schema", "nokv", "pg_catalog"),
+        assertEquals(List.of("all_mounts", "information_schema", "nokv", "pg_catalog", "public"),
                 answer(DatabaseMetaData::getSchemas, "TABLE_SCHEM"));
         assertEquals(List.of("default"), answer(DatabaseMetaData::getCatalogs, "TABLE_CAT"));
         assertEquals(List.of("int8 -5"), answer(DatabaseMetaData::getTypeInfo, "TYPE_NAME", "DATA_TYPE").stream()

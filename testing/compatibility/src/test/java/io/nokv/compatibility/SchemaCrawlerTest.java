@@ -49,15 +49,15 @@ class SchemaCrawlerTest {
                 new MultiUseUserCredentials());
         try {
             Catalog catalog = SchemaCrawlerUtility.getCatalog(source, everything);
-            assertEquals("NoKV", catalog.getDatabaseInfo().getProductName());
-            assertEquals(List.of("ALL_MOUNTS", "NOKV"), names(catalog.getSchemas()));
-            Table entries = catalog.getTables().stream().filter(t -> t.getFullName().equals("NOKV.entries")).findFirst()
+            assertEquals("PostgreSQL", catalog.getDatabaseInfo().getProductName());
+            assertEquals(List.of("all_mounts", "information_schema", "nokv", "pg_catalog", "public"), names(catalog.getSchemas()));
+            Table entries = catalog.getTables().stream().filter(t -> t.getFullName().endsWith(".nokv.entries")).findFirst()
                     .orElseThrow();
             assertEquals(List.of("mount", "parent", "name"), names(entries.getPrimaryKey().getConstrainedColumns()));
             Column size = entries.lookupColumn("size").orElseThrow();
-            assertEquals("BIGINT", size.getColumnDataType().getName());
+            assertEquals("int8", size.getColumnDataType().getName());
             assertEquals("Size in bytes; for a symlink, the length of its target", size.getRemarks());
-            assertTrue(names(catalog.getRoutines()).contains("SUBTREE"), catalog.getRoutines().toString());
+            assertTrue(names(catalog.getRoutines()).contains("subtree"), catalog.getRoutines().toString());
         } finally {
             source.close();
         }

@@ -159,7 +159,7 @@ class SpringJdbcTest {
     @Test
     void insertsByMetadata() {
         Long data = jdbc.queryForObject("SELECT INODE_OF('/data')", Long.class);
-        SimpleJdbcInsert insert = new SimpleJdbcInsert(pool).withTableName("entries");
+        SimpleJdbcInsert insert = new SimpleJdbcInsert(pool).withSchemaName("nokv").withTableName("entries");
         assertEquals(1, insert.usingColumns("parent", "name", "size")
                 .execute(Map.of("parent", data, "name", "new1", "size", 7)));
         assertEquals(7, jdbc.queryForObject(SIZE, Long.class, "new1"));
@@ -174,9 +174,9 @@ class SpringJdbcTest {
             p.setLong(2, 7);
             return p;
         }, key);
-        assertEquals(jdbc.queryForObject("SELECT INODE_OF('/data/new1')", Long.class), key.getKeyAs(Long.class));
+        assertEquals(jdbc.queryForObject("SELECT INODE_OF('/data/new1')", Long.class), key.getKeys().get("inode"));
         Long data = jdbc.queryForObject("SELECT INODE_OF('/data')", Long.class);
-        Number inserted = new SimpleJdbcInsert(pool).withTableName("entries").usingColumns("parent", "name")
+        Number inserted = new SimpleJdbcInsert(pool).withSchemaName("nokv").withTableName("entries").usingColumns("parent", "name")
                 .usingGeneratedKeyColumns("inode").executeAndReturnKey(Map.of("parent", data, "name", "new2"));
         assertEquals(jdbc.queryForObject("SELECT INODE_OF('/data/new2')", Long.class), inserted);
     }

@@ -47,9 +47,9 @@ class SqllineTest {
                 "SELECT name, size FROM entries WHERE size > 10 ORDER BY name;",
                 "!autocommit off", "DELETE FROM entries WHERE parent = INODE_OF('/data');", "!rollback",
                 "!autocommit on", "SELECT count(*) + 1000 FROM entries;");
-        for (String expected : List.of("'','NOKV','entries','TABLE',", "'','NOKV','entries','size','-5','BIGINT',",
-                "'','NOKV','entries','parent','2','entries_pk'", "'entries_pk','3','1','mount'",
-                "getDatabaseProductName                            NoKV", "'b','20'\n'c','300'\n2 rows selected",
+        for (String expected : List.of("'default','nokv','entries','TABLE',", "'default','nokv','entries','size','-5','int8',",
+                "'default','nokv','entries','parent','2','entries_pk'", "'entries_pk','3','1','mount'",
+                "getDatabaseProductName                            PostgreSQL", "'b','20'\n'c','300'\n2 rows selected",
                 "3 rows affected", "Rollback complete", "'1004'")) {
             assertTrue(printed.contains(expected), () -> expected + " is not in\n" + printed);
         }

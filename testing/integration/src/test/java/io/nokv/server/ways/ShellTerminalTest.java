@@ -267,11 +267,11 @@ final class ShellTerminalTest {
 
     @Test
     void theWarningOfAQueryIsShown() throws IOException {
-        String query = "SELECT pg_advisory_unlock(1) AS held;";
-        String warning = "Warning: ";
+        String query = "DESCRIBE files;";
+        String warning = "Warning: table files also has system columns";
         for (String each : List.of(url, "jdbc:nokv:mem:warnings")) {
             Printed printed = script(each, "csv", query);
-            assertEquals("\"held\"\n\"false\"\n", printed.out);
+            assertTrue(printed.out.contains("\"path\"") && !printed.out.contains("Warning"), printed.out);
             assertEquals(1, printed.err.lines().filter(line -> line.startsWith(warning)).count(), printed.err);
         }
         try (ShellTerminal shell = new ShellTerminal(directory, url)) {
