@@ -142,9 +142,6 @@ public interface SqlSession extends AutoCloseable {
 
     String mount();
 
-    /** Returns whether users' relations have a schema of their own. */
-    boolean isPostgresMode();
-
     /** Reads the relations that the next statement would see, without beginning a transaction. */
     SqlCatalog catalog();
 

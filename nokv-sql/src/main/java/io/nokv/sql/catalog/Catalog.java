@@ -28,7 +28,7 @@ public final class Catalog {
     /** The same tables, with the rows of every mount. */
     public static final String ALL_MOUNTS = "ALL_MOUNTS";
 
-    /** The schema of users' tables and views in PostgreSQL mode. */
+    /** The schema of users' tables and views. */
     public static final String PUBLIC = "PUBLIC";
     /** The placeholder that pg_dump finds for the relations that its user cannot see. It cannot be locked, so a dump that would omit them fails. */
     public static final String HIDDEN_RELATIONS = "nokv_hidden_relations";

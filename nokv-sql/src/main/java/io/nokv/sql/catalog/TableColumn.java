@@ -170,7 +170,7 @@ public record TableColumn(String name, SqlTypeName type, int precision, boolean 
     }
 
     /**
-     * Returns the stored {@code scale} of a time column that is created in PostgreSQL mode. Other time columns have 0.
+     * Returns the stored {@code scale} of a time column with microseconds. The columns of earlier releases with milliseconds have 0.
      *
      * @param digits the declared precision from 0 to 6, or -1 for none
      */

@@ -88,7 +88,7 @@ final class ForeignKeyResolver {
                 throw SqlState.DATATYPE_MISMATCH
                         .failure("foreign key constraint \"" + key.name()
                                 + "\" cannot be implemented: only one of the columns \""
-                                + from.name() + "\" and \"" + to.name() + "\" was created in PostgreSQL mode")
+                                + from.name() + "\" and \"" + to.name() + "\" has microseconds")
                         .withHint("convert the older column with ALTER COLUMN ... TYPE");
             }
         }

@@ -73,14 +73,15 @@ record ViewDefiner(SessionContext context, SessionPlans plans) {
             return statement.query();
         }
         String query = StoredText.ofQuery(statement.query()).withTables(contested);
-        SqlIdentifier remaining = contested.stream().filter(SqlIdentifier::isSimple).findFirst().orElseGet(() -> {
+        List<SqlIdentifier> remaining = contested.stream().filter(SqlIdentifier::isSimple).toList();
+        if (remaining.isEmpty()) {
             StatementRelations check = plans.relations(statement.temporary());
             plan(query, dialect, check);
-            return check.contestedNames().stream().findFirst().orElse(null);
-        });
-        if (remaining != null) {
+            remaining = check.contestedNames();
+        }
+        if (!remaining.isEmpty()) {
             throw SqlState.AMBIGUOUS_COLUMN
-                    .failure("column reference \"" + remaining.names.getLast() + "\" is ambiguous in a view")
+                    .failure("column reference \"" + remaining.getFirst().names.getLast() + "\" is ambiguous in a view")
                     .withHint("give its table an alias, and write that alias before the column");
         }
         return query;

@@ -22,7 +22,7 @@ public interface Frame extends MatchContext {
         return constant.eval(null, this);
     }
 
-    /** Returns the value of {@code now()}: the start of the transaction in PostgreSQL mode, and otherwise that of the statement. */
+    /** Returns the value of {@code now()}: the start of the transaction. */
     long nowMillis();
 
     /** Returns the time at which the statement began. */

@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
  * Parsers and arithmetic return all digits, and {@link #limit} reduces them to those of the database.
  */
 public final class TimeValues {
-    /** The digits of a second's fraction in PostgreSQL mode. */
+    /** The digits of a second's fraction. */
     public static final int MAX_DIGITS = 6;
 
     private static final int NANOS_PER_MILLI = 1_000_000;

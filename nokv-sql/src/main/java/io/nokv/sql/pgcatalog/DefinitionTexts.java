@@ -37,11 +37,9 @@ record DefinitionTexts(CatalogSnapshot catalog) {
         return dialect == Dialect.POSTGRESQL ? "" : dialect.dumpComment() + " ";
     }
 
-    /** Works like {@link #dumpComment} for a default or a check, which needs no comment if the dialect cannot matter. */
+    /** Works like {@link #dumpComment} for a default or a check. */
     private String expressionComment(@Nullable Dialect recorded, String text) {
-        return !qualifies() || catalog.names().parseExpression(text).isDialectNeutral()
-                ? ""
-                : dumpComment(recorded, text);
+        return qualifies() ? dumpComment(recorded, text) : "";
     }
 
     /** Returns the comment that precedes the condition of a check in a dump, or nothing. */

@@ -30,9 +30,6 @@ public interface ParsedText {
     /** Returns the values of the strings in their order. */
     List<String> strings();
 
-    /** Returns whether the text has the same values in every dialect. It may return false for one that does. */
-    boolean isDialectNeutral();
-
     /** Prints a default or a check. With {@code qualifiesAll}, each object of a user gets its schema. */
     String print(boolean qualifiesAll);
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 /** The schemas, which are the same in every mount. */
 enum Schema {
     NOKV(2_200), ALL_MOUNTS(16_384), INFORMATION_SCHEMA(13_000), PG_CATALOG(11), PG_TEMP(16_385),
-    /** The schema of users' relations, which exists only in PostgreSQL mode. */
+    /** The schema of users' relations. */
     PUBLIC(16_386);
 
     private final long oid;

@@ -376,11 +376,6 @@ public final class Session implements SqlSession {
         return executor.catalog();
     }
 
-    @Override
-    public boolean isPostgresMode() {
-        return true;
-    }
-
     private void requireOpen() {
         if (closed) {
             throw SqlState.SESSION_CLOSED.failure("the session is closed");

@@ -35,7 +35,7 @@ final class StoredRegexRulesTest extends DefinitionFixture {
         execute("SET search_path = ''");
         List<String> dumped = List.of(rows("SELECT pg_get_viewdef('public.old'::regclass)"),
                 rows("SELECT pg_get_viewdef('public.new'::regclass)"));
-        execute("DROP VIEW old, new CASCADE", "SET nokv.snapshot = 'v1'", "SET nokv.snapshot_views = on");
+        execute("DROP VIEW public.old, public.new CASCADE", "SET nokv.snapshot = 'v1'", "SET nokv.snapshot_views = on");
         check("false", "SELECT found FROM old");
         for (boolean usesRe2 : new boolean[]{true, false}) {
             setUsesRe2(usesRe2);

@@ -12,7 +12,7 @@ final class SystemColumnScopeTest extends DefinitionFixture {
 
     @BeforeEach
     void fill() {
-        execute("INSERT INTO files (path, location, etag) VALUES ('/a', 's3://b/a', 'x')",
+        execute("INSERT INTO files (path, size, location, etag) VALUES ('/a', 1, 's3://b/a', 'x')",
                 "CREATE TABLE todo AS SELECT '/in/1'::text AS source_path, 'outer'::text AS etag");
     }
 

@@ -221,7 +221,7 @@ public final class StoredText implements ParsedText {
                 && isDialectNeutral();
     }
 
-    @Override
+    /** Returns whether the text has the same values in every dialect. It may return false for one that does. */
     public boolean isDialectNeutral() {
         return DialectNeutrality.holdsFor(tree);
     }

@@ -38,7 +38,7 @@ final class DefinitionRecorderTest {
             "(?i)\\b(now|today|tomorrow|yesterday|random|age|current_\\w+|localtime\\w*|\\w+_timestamp|gen_random_uuid)\\b");
     private static final Pattern MICROSECONDS = Pattern.compile("(?i)\\.\\d{4}|micro|interval");
 
-    private static final int SQLSTATE_LENGTH = 5;
+    private static final String NOT_SUPPORTED = "0A000";
     private static final Map<Dialect, ExpressionGrammar> GRAMMARS = new HashMap<>();
 
     @TempDir
@@ -107,14 +107,18 @@ final class DefinitionRecorderTest {
             statements.add("INSERT INTO " + table + " VALUES ('another value')");
         }
         for (String statement : statements) {
-            entries.add(new Entry(source, statement, DefinitionCorpus.result(client, statement)));
+            String result = DefinitionCorpus.result(client, statement);
+            // The release rejects a ROW in a default only if the writer has the default's dialect.
+            if (!result.equals(NOT_SUPPORTED)) {
+                entries.add(new Entry(source, statement, result));
+            }
         }
         return true;
     }
 
     /**
      * Returns the entries with the results that the release has after it has enabled PostgreSQL mode in a copy. Only
-     * errors and times may differ. A session without the mode cuts times to milliseconds.
+     * times may differ, because a session without the mode cuts times to milliseconds.
      */
     private List<Entry> afterMigration(Path data, List<Entry> entries) throws Exception {
         Path copy = directory.resolve("copy");
@@ -134,8 +138,7 @@ final class DefinitionRecorderTest {
                     String result = DefinitionCorpus.result(client, entry.statement());
                     if (!result.equals(entry.result())) {
                         System.out.println(entry + " becomes " + result);
-                        assertTrue(entry.result().length() == SQLSTATE_LENGTH
-                                || MICROSECONDS.matcher(entry.source() + result).find(), entry::toString);
+                        assertTrue(MICROSECONDS.matcher(entry.source() + result).find(), entry::toString);
                     }
                     migrated.add(new Entry(entry.source(), entry.statement(), result));
                 }
