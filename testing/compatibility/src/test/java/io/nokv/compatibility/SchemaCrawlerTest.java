@@ -51,7 +51,8 @@ class SchemaCrawlerTest {
             Catalog catalog = SchemaCrawlerUtility.getCatalog(source, everything);
             assertEquals("PostgreSQL", catalog.getDatabaseInfo().getProductName());
             assertEquals(List.of("all_mounts", "information_schema", "nokv", "pg_catalog", "public"), names(catalog.getSchemas()));
-            Table entries = catalog.getTables().stream().filter(t -> t.getFullName().endsWith(".nokv.entries")).findFirst()
+            Table entries = catalog.getTables().stream()
+                    .filter(t -> t.getSchema().getName().equals("nokv") && t.getName().equals("entries")).findFirst()
                     .orElseThrow();
             assertEquals(List.of("mount", "parent", "name"), names(entries.getPrimaryKey().getConstrainedColumns()));
             Column size = entries.lookupColumn("size").orElseThrow();
