@@ -58,7 +58,6 @@ final class AttributeMerge {
     private final Transfers transfers;
     /** The attributes of the result's entries, where they may differ from ours. */
     private final Map<String, State> merged = new TreeMap<>();
-    private boolean takesAttributes;
 
     AttributeMerge(Dataset dataset, StoredTree base, StoredTree ours, StoredTree theirs,
             VersionMerge.@Nullable Side winner, Transfers transfers) {
@@ -117,7 +116,6 @@ final class AttributeMerge {
     private State merge(String path, Places places) {
         State their = State.of(theirs, places.theirs);
         if (places.ours == null) {
-            takesAttributes |= !their.xattrs.isEmpty();
             return their;
         }
         State our = State.of(ours, places.ours);
@@ -133,11 +131,9 @@ final class AttributeMerge {
         // The executable bits of a file are merged with its bytes.
         int ignored = theirs.item(places.theirs).isFile() ? EXECUTABLE_BITS : 0;
         int mode = choose(path, old.mode & ~ignored, our.mode & ~ignored, their.mode & ~ignored);
-        State result = new State(mode == (our.mode & ~ignored) ? our.mode : their.mode,
+        return new State(mode == (our.mode & ~ignored) ? our.mode : their.mode,
                 choose(path, old.uid, our.uid, their.uid),
                 choose(path, old.gid, our.gid, their.gid), xattrs);
-        takesAttributes |= !result.equals(our);
-        return result;
     }
 
     private <T> T choose(String path, T old, T our, T their) {
@@ -149,11 +145,6 @@ final class AttributeMerge {
             conflicts.add(path);
         }
         return our;
-    }
-
-    /** Returns whether the result takes no attribute from their version, apart from the modes and owners of new entries. */
-    boolean isEmpty() {
-        return !takesAttributes;
     }
 
     /** Returns the edits that give the entries their merged attributes after the other edits of a plan. */

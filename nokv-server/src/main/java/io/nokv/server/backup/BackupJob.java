@@ -179,16 +179,9 @@ public final class BackupJob {
                 .filter(name -> !namespace.contents().ownership(name).confirmed()).toList();
     }
 
-    /** Returns the ids of the holds that have not expired. A server of a release without holds has none. */
+    /** Returns the ids of the holds that have not expired. */
     private Set<String> liveHolds() {
-        try {
-            return namespace.contents().holds().stream().map(BackupHold::id).collect(Collectors.toSet());
-        } catch (NamespaceException e) {
-            if (e.reason() != Reason.UNSUPPORTED) {
-                throw e;
-            }
-            return Set.of();
-        }
+        return namespace.contents().holds().stream().map(BackupHold::id).collect(Collectors.toSet());
     }
 
     /** Returns the id of a new hold, or an empty string if the database cannot store one. */

@@ -8,8 +8,6 @@ import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.BlobMove;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.server.blobs.BlobBytes;
 import io.nokv.server.blobs.BlobCopier;
 import io.nokv.server.blobs.BlobSet;
@@ -63,16 +61,9 @@ final class BlobBackup implements BlobCopier.Sink {
     List<IncludedBlobs> run(Backup draft, String holdId) {
         backups.hideFromGit();
         if (!holdId.isEmpty()) {
-            try {
-                List<IncludedBlobs> all = copyAll(namespace);
-                if (namespace.contents().holds().stream().anyMatch(hold -> hold.id().equals(holdId))) {
-                    return all;
-                }
-            } catch (NamespaceException e) {
-                // Servers before release 0.8.0 do not list blobs.
-                if (e.reason() != Reason.UNSUPPORTED) {
-                    throw e;
-                }
+            List<IncludedBlobs> all = copyAll(namespace);
+            if (namespace.contents().holds().stream().anyMatch(hold -> hold.id().equals(holdId))) {
+                return all;
             }
         }
         DirectoryRestore.checkLayout(draft.directoryLayout());
