@@ -1,11 +1,14 @@
 package io.nokv.sql.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
+import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
+import io.nokv.sql.type.Dialect;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -55,7 +58,14 @@ final class SessionZoneTest {
             Asia/Kolkata        | TIMESTAMP '2026-07-01 00:00:00' = '2026-06-30 18:30:00Z'    | true
             """)
     void timesFollowTheSessionsZone(String zone, String expression, String answer) {
-        assertEquals(answer, sql.rows(in(zone), "SELECT CAST(" + expression + " AS VARCHAR)").getFirst().getFirst());
+        // In the dialect of old stored definitions, a TIMESTAMP is an instant.
+        try (SqlResult row = sql.run(in(zone),
+                sql.prepareIn(Dialect.NOKV, "SELECT CAST(" + expression + " AS VARCHAR)"))) {
+            assertEquals(answer, row.next()[0]);
+        }
+        String ofSessions = "SELECT CAST(" + expression.replaceAll("\\bTIMESTAMP\\b", "TIMESTAMPTZ") + " AS VARCHAR)";
+        String text = (String) sql.rows(in(zone), ofSessions).getFirst().getFirst();
+        assertTrue(text.startsWith(answer.replaceFirst(":00$", "")), text);
     }
 
     @Test

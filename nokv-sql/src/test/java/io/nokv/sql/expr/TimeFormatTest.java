@@ -29,7 +29,7 @@ final class TimeFormatTest {
     @ParameterizedTest
     @CsvSource({"NOKV, IYYY-WIW, 1970-W01", "NOKV, DDTHH24, 01T00", "POSTGRESQL, DDTHH24, 01T00",
             "POSTGRESQL, DDTHHH24, 01ST00"})
-    void keepsUnquotedSeparators(Dialect dialect, String format, String expected) {
-        assertEquals(expected, TimeFormat.format(0L, format, ZoneId.of("UTC"), dialect));
+    void keepsUnquotedSeparators(String dialect, String format, String expected) {
+        assertEquals(expected, TimeFormat.format(0L, format, ZoneId.of("UTC"), Dialect.valueOf(dialect)));
     }
 }
