@@ -74,6 +74,10 @@ final class TableCopy {
             target.warn("resuming an interrupted restore; these tables exist already and stay as they are: "
                     + String.join(", ", copied));
         }
+        if (!isOfMount) {
+            tables.forEach(table -> RestoredReferences.alone(table,
+                    key -> target.leftBehind(key, "add it with ALTER TABLE, which checks the rows")));
+        }
     }
 
     /** Copies the tables, and returns their number. A table that was dropped after its snapshot keeps its owner and grants only {@code withGrants}. */
@@ -108,10 +112,7 @@ final class TableCopy {
 
     /** Gives the table new ids. Its definition refers to key spaces and sequences only by their positions. */
     private void copy(StoredTable original, Iterator<Long> ids, boolean withGrants) {
-        StoredTable table = isOfMount
-                ? original
-                : RestoredReferences.alone(original,
-                        key -> target.leftBehind(key, "add it with ALTER TABLE, which checks the rows"));
+        StoredTable table = isOfMount ? original : RestoredReferences.alone(original, _ -> {});
         TableReader.Size size = from.size(original);
         StoredTable copy = new StoredTable(ids.next(), table.name(), ids.next(), Principals.NO_ID, List.of(),
                 table.spaces().stream().map(_ -> ids.next()).toList(),

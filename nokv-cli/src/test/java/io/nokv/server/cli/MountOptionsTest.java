@@ -64,10 +64,10 @@ final class MountOptionsTest {
         assertEquals(List.of(), options(project, "old"));
 
         project.ok("backup ./backups");
-        project.ok("restore ./backups --mount old --to-mount copy");
+        project.ok("restore ./backups --mount old --to-mount copy --allow-omitted-objects");
         assertEquals(List.of(), options(project, "copy"));
         project.ok("mount register plain --data other");
-        project.ok("restore ./backups --mount new --to-mount copy --data other");
+        project.ok("restore ./backups --mount new --to-mount copy --data other --allow-omitted-objects");
         assertEquals(ALL, options(project, "copy --data other"));
 
         String warning = project.ok("mount set-storage old --serve-blobs --posix-defaults=true --private-files").err();

@@ -155,8 +155,8 @@ class ProjectCopiesTest {
         original.ok("backup ./backup");
         home.copy("original", "copy");
         UserShell copy = home.cd("copy");
-        copy.ok("restore ./backup --path /ds --to /again");
-        copy.ok("restore ./backup --mount default --to-mount other");
+        copy.ok("restore ./backup --path /ds --to /again --allow-omitted-objects");
+        copy.ok("restore ./backup --mount default --to-mount other --allow-omitted-objects");
         assertEquals(copy.status("blob store"), copy.with("NOKV_MOUNT", "other").status("blob store"));
     }
 

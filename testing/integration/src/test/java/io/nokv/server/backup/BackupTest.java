@@ -185,7 +185,8 @@ class BackupTest {
         String backups = directory.resolve("backups").toString();
         Path restored = directory.resolve("restored");
         nokv("restore", backups, "--data", restored.toString()).expect(0);
-        nokv("restore", backups, "--path", "/tree", "--to", "/copy", "--data", restored.toString()).expect(0);
+        nokv("restore", backups, "--allow-omitted-objects",
+                "--path", "/tree", "--to", "/copy", "--data", restored.toString()).expect(0);
         try (Database database = Database.open(restored, DatabaseOptions.defaults())) {
             Namespace namespace = database.namespace();
             for (String name : List.of("tree", "copy")) {
@@ -222,11 +223,14 @@ class BackupTest {
         String data = data(30);
         backup("--data", data);
         String backups = directory.resolve("backups").toString();
-        CapturedRun refused = nokv("restore", backups, "--path", "/sets/a", "--data", data).expect(1);
+        CapturedRun refused = nokv("restore", backups, "--allow-omitted-objects",
+                "--path", "/sets/a", "--data", data).expect(1);
         assertTrue(refused.err().contains("/sets/a already exists"), refused.err());
         try (LocalServer server = LocalServer.start(Path.of(data))) {
-            nokv("restore", backups, "--path", "/sets/a", "--to", "/sets/b", "--addr", server.grpcAddress()).expect(0);
-            nokv("restore", backups, "--mount", "default", "--to-mount", "old", "--addr", server.grpcAddress())
+            nokv("restore", backups, "--allow-omitted-objects",
+                    "--path", "/sets/a", "--to", "/sets/b", "--addr", server.grpcAddress()).expect(0);
+            nokv("restore", backups, "--allow-omitted-objects",
+                    "--mount", "default", "--to-mount", "old", "--addr", server.grpcAddress())
                     .expect(0);
             Namespace namespace = server.database().namespace();
             for (String[] place : new String[][]{{"default", "/sets/b"}, {"old", "/sets/a"}}) {
@@ -296,7 +300,8 @@ class BackupTest {
         assertTrue(second.get("new_bytes").asLong() < first.get("bytes").asLong() / 4, second.toString());
         nokv("backup", file.toString(), "--verify").expect(0);
         nokv("backup", file.toString(), "--data", data, "--keep", "1").expect(2);
-        String part = nokv("restore", file.toString(), "--path", "/sets/a", "--to", "/b", "--data", data).expect(0)
+        String part = nokv("restore", file.toString(), "--allow-omitted-objects",
+                "--path", "/sets/a", "--to", "/b", "--data", data).expect(0)
                 .out();
         assertTrue(part.contains("500 entries"), part);
         Path whole = directory.resolve("whole");

@@ -123,16 +123,16 @@ final class IncludedBlobsTest {
     @Test
     void aTreeIsRestoredFromTheBackupIfTheStoreLacksItsBlobs() throws IOException {
         project.ok("backup ./../backups");
-        project.ok("restore ./../backups --path /ds --to /shared");
+        project.ok("restore ./../backups --path /ds --to /shared --allow-omitted-objects");
         assertEquals(1, blobsIn("project").size());
         Path blob = blobsIn("project").getFirst();
         flipBit(blob);
-        project.ok("restore ./../backups --path /ds --to /intact");
+        project.ok("restore ./../backups --path /ds --to /intact --allow-omitted-objects");
         assertPulls(project, "/intact", 1);
         Files.delete(blob);
-        project.ok("restore ./../backups --path /ds --to /again --as-of v1");
+        project.ok("restore ./../backups --path /ds --to /again --as-of v1 --allow-omitted-objects");
         assertPulls(project, "/again", 1);
-        project.ok("restore ./../backups --mount default --to-mount old");
+        project.ok("restore ./../backups --mount default --to-mount old --allow-omitted-objects");
         assertPulls(project, "/ds --mount old", 1);
     }
 
@@ -156,9 +156,9 @@ final class IncludedBlobsTest {
         project.ok("backup ./../backups");
         UserShell other = home.cd("other");
         other.ok("init");
-        other.ok("restore ./../backups --mount default --to-mount old");
+        other.ok("restore ./../backups --mount default --to-mount old --allow-omitted-objects");
         Directories.delete(project.directory());
-        other.ok("restore ./../backups --path /ds");
+        other.ok("restore ./../backups --path /ds --allow-omitted-objects");
         for (String source : List.of("/ds", "/ds --mount old")) {
             assertPulls(other, source, 1);
             assertArrayEquals(expected, Files.readAllBytes(home.file("out" + pulls + "/large")));
@@ -173,7 +173,7 @@ final class IncludedBlobsTest {
         push(2);
         project.ok("backup ./../later");
         // Like a released blob, that of v2 is unknown to the earlier state of the mount.
-        home.ok("restore ./later --path /ds --to /again --data earlier");
+        home.ok("restore ./later --path /ds --to /again --data earlier --allow-omitted-objects");
         assertPulls(project, "/again --data ./../earlier", 2);
     }
 
@@ -501,7 +501,7 @@ final class IncludedBlobsTest {
     void aServerMovesToABucketAndAllItsBackupsRestore(@TempDir Path files) throws IOException {
         project.ok("backup ./../before --no-blobs");
         push(2);
-        project.ok("restore ./../before --mount default --to-mount sharer");
+        project.ok("restore ./../before --mount default --to-mount sharer --allow-omitted-objects");
         home.copy("project", "copy");
         try (TestBucket bucket = new TestBucket(files)) {
             String s3 = " " + String.join(" ", bucket.options());
@@ -534,7 +534,7 @@ final class IncludedBlobsTest {
                 assertContains("in 0 blobs)", home.ok("backup s3://acme/backups --blobs --keep 1" + at).out());
             }
             home.cd("copy").fails(1, "already used", "blobs move s3://acme/blobs" + s3);
-            project.ok("restore ./../before --mount default --to-mount later");
+            project.ok("restore ./../before --mount default --to-mount later --allow-omitted-objects");
             project.ok("blobs check --mount later" + s3);
             home.ok("backup ./before --verify" + s3);
             home.ok("restore ./before --data old");

@@ -202,7 +202,7 @@ final class PartialRestoreTest {
     }
 
     private static CapturedRun restore(String arguments) {
-        return nokv("root", "restore " + path("backups") + " --mount ml " + arguments);
+        return nokv("root", "restore " + path("backups") + " --allow-omitted-objects --mount ml " + arguments);
     }
 
     private static void assertMentions(String text, String... parts) {
@@ -345,7 +345,7 @@ final class PartialRestoreTest {
     void aUserRestoresIntoTheirOwnDirectory() {
         namespace.registerMount("own");
         sql("own", "INSERT INTO files (path) VALUES ('/home/f')", "GRANT ALL ON DIRECTORY '/home' TO bob");
-        String command = "restore " + path("backups") + " --mount ml --to-mount own ";
+        String command = "restore " + path("backups") + " --allow-omitted-objects --mount ml --to-mount own ";
         nokv("bob", command + "--path /home/ada/notes").expect(0);
         assertMentions(nokv("bob", command + "--table boxes").expect(1).err(), "NOT_PERMITTED");
     }
@@ -358,7 +358,7 @@ final class PartialRestoreTest {
         sqlAs("ada", "secrets", "INSERT INTO files (path) VALUES ('/keys/sub/k')",
                 "UPDATE files SET mode = 448 WHERE path = '/keys'");
         nokv("root", "backup " + path("with-secrets")).expect(0);
-        String command = "restore " + path("with-secrets") + " --mount secrets --path /keys --to ";
+        String command = "restore " + path("with-secrets") + " --allow-omitted-objects --mount secrets --path /keys --to ";
         nokv("root", command + "/restored").expect(0);
         nokv("bob", command + "/own").expect(0);
         String query = "SELECT path || ' ' || creator FROM files WHERE name = 'k'";
@@ -416,7 +416,7 @@ final class PartialRestoreTest {
         namespace.createFixedSnapshot("views", ROOT, "shared", "", "", false);
         sql("views", "REVOKE SELECT ON v FROM bob");
         nokv("root", "backup " + path("with-views")).expect(0);
-        String command = "restore " + path("with-views") + " --mount views --as-of shared --to-mount ";
+        String command = "restore " + path("with-views") + " --allow-omitted-objects --mount views --as-of shared --to-mount ";
         nokv("root", command + "views1").expect(0);
         nokv("root", command + "views2 --with-grants").expect(0);
         for (String mount : List.of("views1", "views2")) {
@@ -433,7 +433,7 @@ final class PartialRestoreTest {
         namespace.createFixedSnapshot("owned", ROOT, "early", "", "", false);
         sql("owned", "ALTER VIEW moved OWNER TO ada", "DROP VIEW dropped");
         nokv("root", "backup " + path("with-owners")).expect(0);
-        String command = "restore " + path("with-owners") + " --mount owned --as-of early --to-mount ";
+        String command = "restore " + path("with-owners") + " --allow-omitted-objects --mount owned --as-of early --to-mount ";
         String warnings = nokv("root", command + "owned1").expect(0).err();
         assertTrue(warnings.contains("the owner and the grants of view dropped"), warnings);
         nokv("root", command + "owned2 --with-grants").expect(0);
@@ -451,7 +451,7 @@ final class PartialRestoreTest {
                 "CREATE TYPE unused AS ENUM ()", "CREATE TABLE jobs (s state, z text CHECK (z::size < 'l'))",
                 "CREATE TABLE old (s state)", "INSERT INTO jobs VALUES ('done', 's'), ('new', 's')");
         nokv("root", "backup " + path("with-enums")).expect(0);
-        String command = "restore " + path("with-enums") + " --mount enums --to-mount enums1 --table ";
+        String command = "restore " + path("with-enums") + " --allow-omitted-objects --mount enums --to-mount enums1 --table ";
         nokv("root", command + "jobs").expect(0);
         assertMentions(nokv("root", command + "old").expect(0).err(), "type state is not restored");
         assertEquals(List.of("size", "state", "new", "running", "done"),
@@ -466,7 +466,7 @@ final class PartialRestoreTest {
         sql("labels", "CREATE TYPE st AS ENUM ('new', 'done')", "CREATE TABLE jobs (s st UNIQUE)",
                 "INSERT INTO jobs VALUES ('done')");
         nokv("root", "backup " + path("with-labels")).expect(0);
-        String command = "restore " + path("with-labels") + " --mount labels --table jobs";
+        String command = "restore " + path("with-labels") + " --allow-omitted-objects --mount labels --table jobs";
         sql("labels", "ALTER TYPE st ADD VALUE 'x' BEFORE 'done'", "DROP TABLE jobs");
         nokv("root", command).expect(0);
         assertEquals(List.of("done", "over"), sql("labels", "SELECT s FROM jobs WHERE s = 'done'::st",
@@ -484,10 +484,15 @@ final class PartialRestoreTest {
                 "INSERT INTO kinds VALUES (1, 'a', NULL), (2, NULL, 'a'), (3, 'c', NULL)",
                 "INSERT INTO items VALUES (2)");
         nokv("root", "backup " + path("with-keys")).expect(0);
-        String command = "restore " + path("with-keys") + " --mount keys --to-mount ";
+        String command = "restore " + path("with-keys") + " --allow-omitted-objects --mount keys --to-mount ";
         nokv("root", command + "keys1").expect(0);
         assertEquals(List.of("3"),
                 sql("keys1", "INSERT INTO items VALUES (3)", "DELETE FROM kinds WHERE id = 1", "TABLE items"));
+
+        String strict = command.replace(" --allow-omitted-objects", "");
+        nokv("root", strict + "keys3").expect(0);
+        assertMentions(nokv("root", strict + "keys4 --table items").expect(1).err(),
+                "not restored: the foreign key items_kind_fkey", "nothing was restored", "--allow-omitted-objects");
 
         assertMentions(nokv("root", command + "keys2 --table kinds").expect(0).err(),
                 "not restored: a foreign key from table items");
@@ -534,7 +539,7 @@ final class PartialRestoreTest {
         String entry = namespace.ownedObjects("bin", ROOT, 0).stream().filter(owned -> owned.kind() == OwnedKind.TRASH)
                 .findFirst().orElseThrow().names().getFirst();
         nokv("root", "backup " + path("with-trash")).expect(0);
-        nokv("root", "restore " + path("with-trash") + " --mount bin --path /.trash/" + entry + "/d --to /d").expect(0);
+        nokv("root", "restore " + path("with-trash") + " --allow-omitted-objects --mount bin --path /.trash/" + entry + "/d --to /d").expect(0);
         assertEquals(List.of("cat"), sql("bin", "SELECT xattrs ->> 'user.label' FROM files WHERE path = '/d/f'"));
     }
 }

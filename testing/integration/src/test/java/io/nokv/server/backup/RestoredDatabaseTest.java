@@ -231,7 +231,8 @@ class RestoredDatabaseTest {
         CapturedRun.of("backup", path("backups"), "--data", path("original")).expect(0);
         for (String name : List.of("original", "other")) {
             String warnings = CapturedRun
-                    .of("restore", path("backups"), "--mount", MOUNT, "--to-mount", "b", "--data", path(name)).expect(0)
+                    .of("restore", path("backups"), "--allow-omitted-objects",
+                            "--mount", MOUNT, "--to-mount", "b", "--data", path(name)).expect(0)
                     .err();
             // The blob store does not exist, which matters only without the original mount.
             assertEquals(name.equals("other"), warnings.contains("nokv blobs check --mount b"), warnings);
@@ -265,7 +266,8 @@ class RestoredDatabaseTest {
         }
         CapturedRun.of("backup", path("backups"), "--data", path("original")).expect(0);
         assertEquals("nokv: " + ConfigArguments.creationNotice(directory.resolve("other")) + "\n",
-                CapturedRun.of("restore", path("backups"), "--mount", MOUNT, "--to-mount", "b", "--data", path("other"))
+                CapturedRun.of("restore", path("backups"), "--allow-omitted-objects",
+                        "--mount", MOUNT, "--to-mount", "b", "--data", path("other"))
                         .expect(0)
                         .err());
 
@@ -273,7 +275,8 @@ class RestoredDatabaseTest {
         // The database "other" now has a mount that shares the blobs, but it still cannot know of their release.
         for (String name : List.of("other", "new")) {
             String error = CapturedRun
-                    .of("restore", path("backups"), "--mount", MOUNT, "--to-mount", "c", "--data", path(name)).expect(1)
+                    .of("restore", path("backups"), "--allow-omitted-objects",
+                            "--mount", MOUNT, "--to-mount", "c", "--data", path(name)).expect(1)
                     .err();
             assertTrue(error.contains(blobs.get(1).toString()), error);
             try (Database database = open(name)) {

@@ -113,11 +113,13 @@ class ClusterBackupTest {
             writer.join();
             backups.forEach(backup -> expected.add(text(client, backup.get("version").asLong())));
             expected.add(text(client, 0));
-            assertTrue(CapturedRun.of("restore", directory.resolve("backups").toString(), "--mount", "default",
+            assertTrue(CapturedRun.of("restore", directory.resolve("backups").toString(), "--allow-omitted-objects",
+                    "--mount", "default",
                     "--to-mount", "copy", "--data", directory.resolve("part").toString()).expect(0).out()
                     .contains("in mount copy"));
             CapturedRun
-                    .of("restore", directory.resolve("backups").toString(), "--mount", "default", "--to-mount", "copy",
+                    .of("restore", directory.resolve("backups").toString(), "--allow-omitted-objects",
+                            "--mount", "default", "--to-mount", "copy",
                             "--addr", gateway.grpcAddress())
                     .expect(0);
             assertEquals(client.lookup("default", Namespace.ROOT_INODE, FileName.of("imported"), 0).inode(),

@@ -68,12 +68,15 @@ class Format9Test extends ReleasedStores {
     }
 
     @Test
-    void aMountKeepsItsOptionsInANewDatabase(@TempDir Path scratch) throws IOException, SQLException {
+    void aRestoredMountKeepsItsOptionsAndReportsItsOmissions(@TempDir Path scratch) throws IOException, SQLException {
         UserShell shell = UserShell.at(scratch);
         DataDirectoryRecipe.unpack(fixture + "-backup", shell.cd("backup").directory());
         String restore = "restore ./backup --mount " + SHARED + " --to-mount " + MOUNT + " --data ";
         shell.fails(1, "nothing was restored", restore + "rejected");
         assertEquals(List.of("0"), count(shell.file("rejected")));
+        // That the target lacks the users shows only during the copy.
+        shell.fails(1, "has copied everything else", restore + "incomplete --with-grants");
+        assertEquals(List.of("8"), count(shell.file("incomplete")));
         shell.ok(restore + "partial --allow-omitted-objects");
         assertEquals(List.of("8"), count(shell.file("partial")));
         try (Database database = Database.open(shell.file("partial"), DatabaseOptions.defaults())) {

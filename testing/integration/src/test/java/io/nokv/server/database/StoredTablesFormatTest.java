@@ -146,7 +146,8 @@ class StoredTablesFormatTest {
         String backups = directory.resolve("backups").toString();
         CapturedRun.of("backup", backups, "--data", data.toString()).expect(0);
         CapturedRun restore = CapturedRun
-                .of("restore", backups, "--mount", "default", "--to-mount", "copy", "--data", data.toString())
+                .of("restore", backups, "--allow-omitted-objects",
+                        "--mount", "default", "--to-mount", "copy", "--data", data.toString())
                 .expect(0);
         assertTrue(restore.out().contains("restored 3 tables in mount copy"), restore.out());
         assertFalse(restore.err().contains("the restored files have new inode numbers"), restore.err());
@@ -155,10 +156,12 @@ class StoredTablesFormatTest {
             assertTables(server, "copy");
         }
         try (LocalServer other = LocalServer.start(directory.resolve("other"))) {
-            String warnings = CapturedRun.of("restore", backups, "--mount", "default", "--addr", other.grpcAddress())
+            String warnings = CapturedRun.of("restore", backups, "--allow-omitted-objects",
+                    "--mount", "default", "--addr", other.grpcAddress())
                     .expect(0).err();
             assertTrue(warnings.contains("lacks the users or roles ada, root"), warnings);
-            warnings = CapturedRun.of("restore", backups, "--mount", "default", "--to", "/below", "--addr",
+            warnings = CapturedRun.of("restore", backups, "--allow-omitted-objects",
+                    "--mount", "default", "--to", "/below", "--addr",
                     other.grpcAddress()).expect(0).err();
             assertTrue(warnings.contains("were not restored"), warnings);
             sql(other, "default", "", "CREATE USER root SUPERUSER PASSWORD '" + TablesRecipe.PASSWORD + "'");

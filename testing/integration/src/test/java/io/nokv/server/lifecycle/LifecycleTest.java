@@ -143,7 +143,8 @@ final class LifecycleTest {
         List<Cell> cells = cells(server, Event.MOUNT_RESTORED);
         nokv("backup", path("backups"));
         forEach(cells, cell -> {
-            cell.warnings = nokv("restore", path("backups"), "--mount", cell.mount, "--to-mount", cell.mount + "-copy")
+            cell.warnings = nokv("restore", path("backups"), "--allow-omitted-objects",
+                    "--mount", cell.mount, "--to-mount", cell.mount + "-copy")
                     .err();
             cell.mount += "-copy";
             cell.sql("root", "GRANT ALL ON DIRECTORY '/lake', '/home' TO ada");
