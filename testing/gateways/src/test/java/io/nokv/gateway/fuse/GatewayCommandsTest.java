@@ -207,10 +207,10 @@ class GatewayCommandsTest {
                 start(Map.of(), at, ClassArchive.nokv(), "fuse", mounted.toString(), "--snapshot", "v1");
                 assertEquals("plain", Files.readString(mounted.resolve("data/file")));
                 String line = start(Map.of(), at, ClassArchive.nokv(), "s3", "--port", "0", "--anonymous", "--snapshot",
-                        "data=/data@v1");
+                        "data-v1=/data@v1");
                 try (S3Client s3 = SecuredServer.s3(line.substring(line.indexOf("http://")),
                         new SecuredServer.Key("any", "any"))) {
-                    assertEquals("plain", get(s3, "file"));
+                    assertEquals("plain", s3.getObjectAsBytes(get -> get.bucket("data-v1").key("file")).asUtf8String());
                 }
             } finally {
                 stopAll();

@@ -108,7 +108,7 @@ final class PartialRestoreTest {
     }
 
     private static void start() {
-        server = LocalServer.start(directory.resolve("data"));
+        server = LocalServer.start(directory.resolve("data"), LocalServer.configWithoutBlobStores());
         namespace = server.database().namespace();
     }
 

@@ -68,7 +68,7 @@ class RestoredDatabaseTest {
     }
 
     private Database open(String name) {
-        return Database.open(directory.resolve(name), DatabaseOptions.defaults());
+        return Database.open(directory.resolve(name), DatabaseOptions.of(LocalServer.configWithoutBlobStores()));
     }
 
     private static Set<Long> create(Namespace namespace, String prefix, int count) {
@@ -96,7 +96,7 @@ class RestoredDatabaseTest {
             create(original.namespace(), "early", 5);
             session = original.namespace().createSession(MOUNT, "job", 0).id();
         }
-        CapturedRun.of("backup", path("backups"), "--data", path("original")).expect(0);
+        CapturedRun.of("backup", path("backups"), "--no-blobs", "--data", path("original")).expect(0);
         try (Stream<Path> files = Files.walk(directory.resolve("original"))) {
             for (Path file : files.toList()) {
                 Files.copy(file, directory.resolve("copy").resolve(directory.resolve("original").relativize(file)));
@@ -200,7 +200,7 @@ class RestoredDatabaseTest {
             queued = original.namespace().contents().beginUploads(MOUNT, 0, 1, 0).blobs();
             original.namespace().contents().abortUploads(MOUNT, queued);
         }
-        CapturedRun.of("backup", path("backups"), "--data", path("original")).expect(0);
+        CapturedRun.of("backup", path("backups"), "--no-blobs", "--data", path("original")).expect(0);
         assertTrue(CapturedRun.of("restore", path("backups"), "--data", path("drill")).expect(0).out()
                 .contains("confirm-blobs"));
         String remedy = "nokv mount confirm-blobs default";
@@ -228,7 +228,7 @@ class RestoredDatabaseTest {
             blob = writeFile(original.namespace(), "f");
             ownership = original.namespace().contents().ownership(MOUNT);
         }
-        CapturedRun.of("backup", path("backups"), "--data", path("original")).expect(0);
+        CapturedRun.of("backup", path("backups"), "--no-blobs", "--data", path("original")).expect(0);
         for (String name : List.of("original", "other")) {
             String warnings = CapturedRun
                     .of("restore", path("backups"), "--allow-omitted-objects",
@@ -264,7 +264,7 @@ class RestoredDatabaseTest {
         for (BlobId blob : blobs) {
             store.write(blob, new byte[5], 5);
         }
-        CapturedRun.of("backup", path("backups"), "--data", path("original")).expect(0);
+        CapturedRun.of("backup", path("backups"), "--no-blobs", "--data", path("original")).expect(0);
         assertEquals("nokv: " + ConfigArguments.creationNotice(directory.resolve("other")) + "\n",
                 CapturedRun.of("restore", path("backups"), "--allow-omitted-objects",
                         "--mount", MOUNT, "--to-mount", "b", "--data", path("other"))

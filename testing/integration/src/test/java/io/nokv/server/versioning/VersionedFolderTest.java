@@ -204,6 +204,7 @@ class VersionedFolderTest {
         adoptState(old.file("state"), old.file("plain"));
         try (LocalServer server = LocalServer.start(top.resolve("old/data"))) {
             String address = " --addr " + server.grpcAddress();
+            old.ok("mount set-storage default --blob-store " + old.cd("../blobs").directory().normalize() + address);
             Git.run(old.directory(),
                     "init -q; add images/.nokv; commit -q -m v1; clone -q . ../clone; rm -q -r --cached images");
             assertContains("4 created", old.ok("pull /ds ../clone/images" + address).out());
@@ -212,7 +213,8 @@ class VersionedFolderTest {
             assertEquals(List.of("cat", "dog"), names(old.file("images"), Files::isDirectory));
 
             Files.delete(old.file("plain/cat/1.jpg"));
-            assertContains("1 removed", old.ok("push plain /ds --label v3 --state state" + address).out());
+            assertContains("1 removed",
+                    old.ok("push plain /ds --label v3 --state " + old.file("state").normalize() + address).out());
         }
     }
 
