@@ -100,16 +100,15 @@ final class Definitions {
         RelationChange effect = RelationChange.of(statement, plans);
         change = effect;
         TempViewStore store = new TempViewStore(context.temporary, plans, changes);
-        if (effect.names().isEmpty() || store.all().isEmpty()) {
-            return execution.get();
-        }
-        // A view can reject the statement after it has run.
-        return run.atomically(() -> {
+        Supplier<SqlResult> withViews = () -> {
             DependentViews views = new DependentViews(context, plans, store, effect, _ -> true);
-            long count = execution.get().updateCount();
+            SqlResult result = execution.get();
             views.finish();
-            return count;
-        });
+            return result;
+        };
+        // A view can reject the statement after it has run. Other statements keep the rules of autocommit.
+        boolean mayBeRejected = store.all().stream().anyMatch(view -> effect.removes() || effect.concerns(view));
+        return mayBeRejected ? run.atomically(() -> withViews.get().updateCount()) : withViews.get();
     }
 
     /** Runs the steps of a statement, and updates the stored views in the same transaction. */

@@ -161,6 +161,12 @@ final class BoundViewsTest extends DefinitionFixture {
     }
 
     @Test
+    void anUnrelatedTemporaryViewLeavesAStatementInAutocommitMode() {
+        execute("CREATE TEMP VIEW own AS TABLE t", "CREATE TEMP TABLE taken AS SELECT * FROM SNAPSHOT_SUBTREE('/')");
+        check("1", "SELECT count(*) FROM taken");
+    }
+
+    @Test
     void cascadeDropsExactlyTheDependentViews() {
         String views = "SELECT viewname FROM pg_views WHERE schemaname IN ('public', 'pg_temp')";
         execute("CREATE TYPE e AS ENUM ('x')", "CREATE SEQUENCE s", "CREATE VIEW of_type AS SELECT 'x'::e",

@@ -1,6 +1,7 @@
 package io.nokv.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.port.Ports;
@@ -254,7 +255,7 @@ class RegionScansTest {
     }
 
     @Test
-    void regionsEscapeInLikeAsTheDefinitionDoes() {
+    void regionsMatchPatternsAsTheDefinitionDoes() {
         String sql = "SELECT count(*) FROM entries WHERE name || '_' LIKE ?";
         try (SqlSession session = open(cluster.gateway().sql(), MOUNT)) {
             assertEquals(run(session, sql, "f3é_"), run(session, sql, "f3é\\_"));
@@ -263,6 +264,13 @@ class RegionScansTest {
             assertEquals(List.of("[0][Long]"), run(session, "TABLE earlier"));
             assertTrue(measured(run(session, "EXPLAIN ANALYZE TABLE earlier"), "fragments") >= 4);
             run(session, "DROP VIEW earlier");
+
+            String words = "SELECT count(*) FROM entries WHERE name ~ '^f3\\w$'";
+            run(session, "CREATE VIEW ascii AS /* nokv.dialect=postgresql nokv.regex_rules=re2 */ " + words);
+            assertNotEquals(run(session, words), run(session, "TABLE ascii"));
+            assertEquals(run(session, words.replace("\\w", "[0-9A-Za-z_]")), run(session, "TABLE ascii"));
+            assertTrue(measured(run(session, "EXPLAIN ANALYZE TABLE ascii"), "fragments") >= 4);
+            run(session, "DROP VIEW ascii");
         }
     }
 
