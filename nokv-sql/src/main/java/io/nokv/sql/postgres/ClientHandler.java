@@ -29,6 +29,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class ClientHandler extends ChannelInboundHandlerAdapter implements Listeners.Client {
     private static final int VERSION = 3;
+    /** One read of libpq may take only this much. The rest of a larger record would stay in its TLS buffer while it waits for the socket. */
+    private static final int MAX_TLS_RECORD_BYTES = 8 << 10;
     private static final int CANCEL = 80_877_102;
     private static final int TLS = 80_877_103;
     private static final int GSS = 80_877_104;
@@ -253,7 +255,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
         }
         ctx.writeAndFlush(Unpooled.wrappedBuffer(new byte[]{(byte) (has ? 'S' : 'N')}));
         if (has) {
-            ctx.pipeline().addFirst(endpoint.options().tls().newHandler(ctx.alloc()));
+            SslHandler tls = endpoint.options().tls().newHandler(ctx.alloc());
+            tls.setWrapDataSize(MAX_TLS_RECORD_BYTES);
+            ctx.pipeline().addFirst(tls);
         }
     }
 

@@ -16,6 +16,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
+import io.nokv.server.Programs;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.Exposure;
@@ -98,6 +99,17 @@ class TlsServerTest {
 
     private static void assertHas(String part, String text) {
         assertTrue(text.contains(part), text);
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
+    void psycopgReceivesResultsOfEverySizeAroundARecord() throws InterruptedException {
+        try (LocalServer server = start(Certificates.of("server"))) {
+            assertEquals(new Programs.Ended(0, "ok\n"),
+                    Programs.run(Map.of(), Programs.python("psycopg"),
+                            "testing/integration/src/test/resources/io/nokv/server/clients/tls_with_psycopg.py",
+                            "postgresql://ada@" + server.postgresAddress() + "/default?sslmode=require"));
+        }
     }
 
     @Test
