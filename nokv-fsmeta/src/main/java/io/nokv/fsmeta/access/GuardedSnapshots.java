@@ -50,7 +50,9 @@ interface GuardedSnapshots extends GuardedCalls {
         long from = guard().requireCopyable(mount, inode, version);
         LongConsumer checked = guard().whileWritableInOneCommit(mount, directory, progress);
         guard().requireNoPrivateDirectories(mount, inode, from);
-        if (rights().privateEntries(mount) == PrivateEntries.DIRECTORIES) {
+        if (name == null) {
+            guard().requireNoPrivateDirectories(mount, directory, 0);
+        } else if (rights().privateEntries(mount) == PrivateEntries.DIRECTORIES) {
             all().batchLookup(mount, directory, List.of(name), 0).stream().filter(Objects::nonNull)
                     .forEach(target -> guard().requireNoPrivateDirectories(mount, target.inode(), 0));
         }

@@ -1,6 +1,7 @@
 package io.nokv.sql.engine;
 
 import static io.nokv.sql.engine.PrivateMount.NAME;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -51,6 +52,20 @@ final class PrivateFilesTest {
 
     private static void assertDenied(Executable call) {
         assertEquals(Reason.PERMISSION_DENIED, assertThrows(NamespaceException.class, call).reason());
+    }
+
+    @Test
+    void aColleaguesPrivateDirectoryStopsOnlyTheRollbackOfATreeThatHasIt() {
+        long run = mount.create("ben", mount.top, "run", NewInode.directory(0755));
+        long vault = mount.create("ada", mount.top, "vault", NewInode.directory(0700));
+        mount.file("ada", vault, "key", 0644, "secret");
+        long before = mount.all.readVersion();
+        mount.file("ben", run, "results", 0644, "text");
+        mount.as("ben").rollback(NAME, "/top/run".getBytes(UTF_8), before, _ -> {});
+        assertEquals(List.of(), mount.lines("ben", "SELECT path FROM files WHERE name = 'results'"));
+
+        mount.file("ada", mount.create("ada", run, "later", NewInode.directory(0700)), "key", 0644, "secret");
+        assertDenied(() -> mount.as("ben").rollback(NAME, "/top/run".getBytes(UTF_8), before, _ -> {}));
     }
 
     @Test
