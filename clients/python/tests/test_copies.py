@@ -117,15 +117,16 @@ class CopiesTest(FileSystemCase):
         with mock.patch.object(_url_servers, "open_wire") as slow:
             slow().call.side_effect = _url_servers.Failure("DEADLINE_EXCEEDED", "")
             self.assertReason("TIMEOUT", self.fs.rm, url)
-        with self.assertWarnsRegex(RuntimeWarning, "cannot identify"):  # Like an earlier release, that server has no fingerprint.
-            self.assertEqual(b"one", self.fs.cat_file(url))
+        with mock.patch.object(_url_servers, "open_wire") as stopped:
+            stopped().call.side_effect = _url_servers.Failure("UNAVAILABLE", "")
+            self.assertRaisesRegex(ValueError, "cannot identify", self.fs.rm, url)
+        self.assertEqual(b"one", self.fs.cat_file(self.root + "/s/one"))
 
     def test_a_url_of_another_node_is_accepted(self):
         first, _, others = SERVERS.partition(",")
         fs = fsspec.filesystem("nokv", servers=first, **self.options)
-        with mock.patch.object(_url_servers, "_PROBE_SECONDS", 120), mock.patch.object(_url_servers, "warnings") as warnings:
+        with mock.patch.object(_url_servers, "_PROBE_SECONDS", 120):
             self.assertEqual(b"one", fs.cat_file(f"nokv://{others}{self.root}/s/one"))
-        warnings.warn.assert_not_called()
 
     def test_a_slow_writer_renews_its_uploads(self):
         with self.fs.open(self.root + "/log", "wb", block_size=100) as file:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import warnings
 
 from nokv._connection import Connection, Repeat, _parse_servers, as_error
 from nokv._wire import Failure, Tls, is_loopback, open_wire
@@ -18,7 +17,7 @@ def _addresses(servers: list[str]) -> set[str]:
 
 
 def _fingerprint(servers: list[str], tls: Tls | None) -> bytes | None:
-    """Returns the fingerprint of the servers' database, or None if they are unreachable or too old. The requests carry no login."""
+    """Returns the fingerprint of the servers' database, or None if they are unreachable. The requests carry no login."""
     error = None
     with contextlib.closing(open_wire(tls)) as wire:
         for server in servers:
@@ -33,14 +32,14 @@ def _fingerprint(servers: list[str], tls: Tls | None) -> bytes | None:
 
 
 class UrlServers:
-    """The servers that URLs have named. Another address can be an alias or another node, so only a fingerprint proves a mismatch."""
+    """The servers that URLs have named. Another address can be an alias or another node, so only a fingerprint proves a match."""
 
     def __init__(self, connection: Connection) -> None:
         self._connection = connection
         self._accepted: set[str] = set()
 
     def check(self, named: str) -> None:
-        """Raises ValueError if the servers have another database, and warns if that is unknown."""
+        """Raises ValueError if the servers have another database, or if that is unknown."""
         if named in self._accepted:
             return
         own, others, tls = self._connection.servers, _parse_servers(named), self._connection._tls
@@ -48,9 +47,9 @@ class UrlServers:
             expected = self._connection.call(_METHOD, b"", Repeat.ALWAYS)
             actual = expected and (_fingerprint(others, tls) or _fingerprint(others, None if tls else Tls(None)))
             if not actual:
-                warnings.warn(f"this file system uses {','.join(own)}, and ignores the server {named} of a URL, which it cannot "
-                              "identify; for another database, create one with fsspec.core.url_to_fs", RuntimeWarning)
-            elif actual != expected:
+                raise ValueError(f"cannot use a URL of {named} with the file system of {','.join(own)}: cannot identify that server's "
+                                 "database; create a file system for the URL with fsspec.core.url_to_fs, or pass only the path")
+            if actual != expected:
                 raise ValueError(f"cannot use a URL of {named} with the file system of {','.join(own)}, which has another database; "
                                  "create one for the URL with fsspec.core.url_to_fs, or pass only the path")
         self._accepted.add(named)
