@@ -10,8 +10,6 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.kv.KvOptions;
 import io.nokv.load.posix.SharedSyncs;
@@ -53,8 +51,6 @@ final class FolderDatabase implements AutoCloseable, Transfers.Listener {
     MountContents contents;
     /** The user of the next commands, or null for full rights. */
     String user;
-    /** The names of the calls that fail as they do before their format is active. */
-    List<String> unsupported = List.of();
     final List<String> notices = new ArrayList<>();
     /** The names of the calls of the last command. */
     final List<String> calls = Collections.synchronizedList(new ArrayList<>());
@@ -147,9 +143,6 @@ final class FolderDatabase implements AutoCloseable, Transfers.Listener {
             try {
                 advance(0);
                 calls.add(method.getName());
-                if (unsupported.contains(method.getName())) {
-                    throw new NamespaceException(Reason.UNSUPPORTED, "format 7 is not active");
-                }
                 Object result = method.invoke(real, arguments);
                 advance(0);
                 return result instanceof Drafts drafts

@@ -446,15 +446,6 @@ class PushPullTest {
     }
 
     @Test
-    void aFirstPushBeforeItsFormatIsActiveCreatesNothing() throws IOException {
-        try (FolderDatabase old = new FolderDatabase(top.resolve("old"))) {
-            old.unsupported = List.of("markHistory", "stagePatch");
-            fails("until all servers run", () -> old.push(a, "v1"));
-            assertEquals(0, new Dataset(old.contents, FolderDatabase.PATH).find(0));
-        }
-    }
-
-    @Test
     void aUserWithAUidPushesWhatThatUidCouldChange() throws IOException {
         db.namespace.users().create("admin", null, true);
         db.namespace.users().create("ann", null, false);

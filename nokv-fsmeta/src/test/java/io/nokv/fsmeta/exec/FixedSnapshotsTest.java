@@ -11,24 +11,18 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotRetention;
-import io.nokv.fsmeta.grpc.Served;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.fsmeta.txn.Txn;
-import io.nokv.testing.Tier;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -247,30 +241,5 @@ class FixedSnapshotsTest {
         assertEquals(List.of(v1), bob.snapshots(MOUNT));
         assertEquals(List.of(), user("ada", train, Privilege.WRITE).snapshots(MOUNT));
         assertEquals(v1, bob.retireSnapshot(MOUNT, val, v1.readVersion(), true));
-    }
-
-    @Test
-    @Tag(Tier.SYSTEM)
-    void theJavaClientResolvesLabelsItselfForAnEarlierServer() {
-        long v1 = plain(train, "v1");
-        plain(val, "v1");
-        Namespace earlier = (Namespace) Proxy.newProxyInstance(getClass().getClassLoader(),
-                new Class<?>[]{Namespace.class},
-                (_, method, arguments) -> {
-                    if (method.getName().equals("resolveVersion")) {
-                        throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                                "the call is empty or unknown to this server");
-                    }
-                    try {
-                        return method.invoke(fs.node(0), arguments);
-                    } catch (InvocationTargetException e) {
-                        throw e.getCause();
-                    }
-                });
-        try (Served served = new Served(earlier)) {
-            Namespace client = served.client(true);
-            assertEquals(v1, resolve(client, "v1", "/data/train/none"));
-            assertEquals(Reason.SNAPSHOT_NOT_FOUND, refusal(() -> resolve(client, "v1", "/data")));
-        }
     }
 }

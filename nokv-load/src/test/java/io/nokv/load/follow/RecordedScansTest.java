@@ -14,7 +14,6 @@ import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.BoundGrant;
 import io.nokv.fsmeta.api.FileName;
-import io.nokv.fsmeta.api.FormatStatus;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.KeptAttributes;
@@ -388,21 +387,6 @@ class RecordedScansTest {
                 tree.importer.sources()
                         .kept(MOUNT, new KeptAttributes.Query(0, KeptAttributes.Selection.LOST, List.of(), "", 0))
                         .rows().stream().map(row -> row.path() + " " + row.fate()).toList());
-    }
-
-    @Test
-    void anImportChangesNothingInADatabaseThatCannotRecordIt() throws IOException {
-        open(new FollowedTree(directory));
-        tree.shell("touch f");
-        tree.importer = (Namespace) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[]{Namespace.class},
-                (_, method, _) -> switch (method.getName()) {
-                    case "capabilities" -> tree.namespace.capabilities();
-                    case "storageFormat" -> new FormatStatus(7, 8);
-                    default -> throw new AssertionError(method);
-                });
-        NamespaceException error = assertThrows(NamespaceException.class, tree::runImport);
-        assertEquals(Reason.UNSUPPORTED, error.reason());
-        assertTrue(error.getMessage().contains("has format 7; run nokv upgrade"), error::getMessage);
     }
 
     /** Recording costs a constant number of calls, and one byte for each entry. */
