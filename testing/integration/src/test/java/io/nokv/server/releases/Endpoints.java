@@ -1,6 +1,8 @@
 package io.nokv.server.releases;
 
+import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.server.config.NewMountsSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
 import java.io.IOException;
@@ -11,8 +13,18 @@ import java.nio.file.Path;
 record Endpoints(String jdbc, String grpc, String http, String postgres) {
     /** Starts the current server on free ports, with a new database below {@code directory}. */
     static StandaloneServer start(Path directory) throws IOException {
+        return start(directory, NokvConfig.defaults());
+    }
+
+    /** Works like {@link #start(Path)} with the mounts of an in-memory database, which have no blob store. */
+    static StandaloneServer startWithoutBlobStores(Path directory) throws IOException {
+        return start(directory, NokvConfig.defaults()
+                .withNewMounts(new NewMountsSection(Content.MAX_INLINE_BYTES, "", null, null)));
+    }
+
+    private static StandaloneServer start(Path directory, NokvConfig config) throws IOException {
         return StandaloneServer.start(Files.createTempDirectory(directory, "server").resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0));
+                config.withPorts(null, 0, 0, 0).withPostgresPort(0));
     }
 
     static Endpoints of(StandaloneServer server) {

@@ -22,7 +22,7 @@ class ReleasedClientsTest {
             for (SqlScript script : SqlScript.parse(Release.lines(release.record(SqlRecorder.FILE)))) {
                 // Definitions create users, after which a server requires a login.
                 if (script.mode() != SqlScript.Mode.POSTGRES && !script.name().endsWith("-definitions")) {
-                    try (StandaloneServer server = Endpoints.start(directory)) {
+                    try (StandaloneServer server = Endpoints.startWithoutBlobStores(directory)) {
                         differences.compare(script, driver.run(Endpoints.of(server).planted().jdbcUrl(), script));
                     }
                 }

@@ -110,10 +110,11 @@ final class StoppedClusterUpgradeTest {
             Await.until("the first mark", () -> marks().contains("nokv 9 node"));
             servers.restartAll(current);
             assertEquals(Collections.nCopies(3, "nokv 9 node"), marks());
-            assertCannotWrite(gateway);
+            // The cluster is now inside the window, so the gateway of the previous release serves it again.
+            Await.until("the gateway", () -> ThreeJobs.nokv(gateway, "mount", "register", "gateway").code() == 0);
         }
-        create(1, "later");
-        assertMounts("first", "later");
+        create(1, "after");
+        assertMounts("first", "gateway", "after");
         assertContains("can be restarted one at a time", cluster("upgrade", "--check").expect(0).out());
         assertContains("is not waiting", cluster("upgrade", "--lost", "3").expect(1).err());
     }
@@ -131,7 +132,7 @@ final class StoppedClusterUpgradeTest {
         servers.replace(1, current);
         awaitWaiting(0, "[3]");
         Await.until("the declaration", () -> cluster("upgrade", "--lost", "3").code() == 0);
-        create(1, "later");
+        create(1, "after");
 
         partitioned.signal("CONT");
         servers.get(0).awaitLogged(REJECTED);
@@ -139,7 +140,7 @@ final class StoppedClusterUpgradeTest {
         create(0, "third");
         partitioned.kill();
         assertEquals(List.of("nokv 10 node", "nokv 10 node", "nokv 8 node"), marks());
-        assertFalse(storedMounts(2).contains("later"));
+        assertFalse(storedMounts(2).contains("after"));
         ChildProcess returned = servers.replace(2, earlier);
         assertNotEquals(0, returned.await());
         assertContains("runs an earlier release than the cluster", returned.errors());
@@ -148,7 +149,7 @@ final class StoppedClusterUpgradeTest {
         servers.replace(2, current);
         servers.awaitReady();
         assertEquals(Collections.nCopies(3, "nokv 10 node"), marks());
-        assertMounts("first", "later", "third");
+        assertMounts("first", "after", "third");
     }
 
     @Test
@@ -160,7 +161,7 @@ final class StoppedClusterUpgradeTest {
         servers.get(0).kill();
         servers.replace(1, earlier);
         servers.replace(2, earlier);
-        create(1, "later");
+        create(1, "after");
 
         ChildProcess migrated = servers.replace(0, current);
         migrated.awaitLogged(REJECTED);
@@ -168,11 +169,11 @@ final class StoppedClusterUpgradeTest {
         create(2, "third");
         migrated.kill();
         assertEquals(List.of("nokv 10 node", "nokv 8 node", "nokv 8 node"), marks());
-        assertFalse(storedMounts(0).contains("later"));
+        assertFalse(storedMounts(0).contains("after"));
 
         servers.restartAll(current);
         assertEquals(Collections.nCopies(3, "nokv 10 node"), marks());
-        assertMounts("first", "later", "third");
+        assertMounts("first", "after", "third");
     }
 
     @Test
@@ -194,7 +195,7 @@ final class StoppedClusterUpgradeTest {
             for (int server = 0; server < servers.size(); server++) {
                 servers.replace(server, current);
             }
-            create(0, "later");
+            create(0, "after");
             assertEquals("nokv 9 node", servers.mark(2));
         } finally {
             servers.kill();

@@ -212,9 +212,10 @@ class VersionedFolderTest {
             assertContains("1 removed", old.ok("push images /ds --label v2" + address).out());
             assertEquals(List.of("cat", "dog"), names(old.file("images"), Files::isDirectory));
 
+            String separate = " --state " + old.file("state").normalize() + address;
+            assertContains("0 created, 0 changed, 1 removed", old.ok("pull /ds plain" + separate).out());
             Files.delete(old.file("plain/cat/1.jpg"));
-            assertContains("1 removed",
-                    old.ok("push plain /ds --label v3 --state " + old.file("state").normalize() + address).out());
+            assertContains("1 removed", old.ok("push plain /ds --label v3" + separate).out());
         }
     }
 
