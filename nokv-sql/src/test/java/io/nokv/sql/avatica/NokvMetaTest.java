@@ -73,8 +73,8 @@ class NokvMetaTest {
     @Tag(Tier.SYSTEM)
     void theRowsOfACommittedClaimAreSentEvenIfMemoryIsShort() {
         ConnectionHandle c = open("c");
-        execute(c, 1, "INSERT INTO journals (retention_ms, max_bytes) VALUES (86400000, 1000000000)", 10);
-        execute(c, 1, "INSERT INTO consumers (name, directory) VALUES ('c', INODE_OF('/'))", 10);
+        execute(c, 1, "INSERT INTO nokv.journals (retention_ms, max_bytes) VALUES (86400000, 1000000000)", 10);
+        execute(c, 1, "INSERT INTO nokv.consumers (name, directory) VALUES ('c', INODE_OF('/'))", 10);
         execute(c, 1, "INSERT INTO files (path) VALUES ('/a')", 10);
         Await.until("the journal to have the change", () -> engine.changeCount() == 1);
         try (Reservation memory = new Reservation(new MemoryPool("responses", 1), 0)) {
