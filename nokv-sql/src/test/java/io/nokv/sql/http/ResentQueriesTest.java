@@ -58,8 +58,8 @@ class ResentQueriesTest {
     }
 
     private void journalFourFiles() throws SQLException {
-        statement.execute("INSERT INTO journals (retention_ms, max_bytes) VALUES (86400000, 1000000000)");
-        statement.execute("INSERT INTO consumers (name, directory) VALUES ('c', INODE_OF('/'))");
+        statement.execute("INSERT INTO nokv.journals (retention_ms, max_bytes) VALUES (86400000, 1000000000)");
+        statement.execute("INSERT INTO nokv.consumers (name, directory) VALUES ('c', INODE_OF('/'))");
         for (int i = 1; i <= 4; i++) {
             statement.execute("INSERT INTO files (path) VALUES ('/" + i + "')");
         }
