@@ -93,7 +93,7 @@ public final class TrainingRun {
             HostPort grpc = HostPort.parse(server.grpcAddress());
             try (NamespaceClient client = NamespaceClient.connect(grpc.host(), grpc.port())) {
                 client.readDirPlus("default", Namespace.ROOT_INODE, null, 10, 0);
-                serveS3(client, data.resolveSibling("blobs"));
+                serveS3(client);
                 MountTraining.run(client);
             }
             run("sql", "jdbc:nokv://" + server.jdbcAddress() + "/default", "-e",
@@ -104,9 +104,8 @@ public final class TrainingRun {
         }
     }
 
-    private static void serveS3(NamespaceClient client, Path blobs) throws IOException {
-        try (MountContents contents = MountContents.open(client, "default",
-                ContentOptions.DEFAULT.withBlobDirectory(blobs));
+    private static void serveS3(NamespaceClient client) throws IOException {
+        try (MountContents contents = MountContents.open(client, "default", ContentOptions.DEFAULT);
                 S3Server gateway = S3Server.start(client, "default", contents, S3ServerOptions.onLoopback(0, null))) {
             send(gateway, "PUT", "", "");
             send(gateway, "PUT", "/a/key", "bytes");
