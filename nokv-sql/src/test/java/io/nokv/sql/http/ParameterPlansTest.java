@@ -72,7 +72,8 @@ class ParameterPlansTest {
     void aSeriesAcceptsTimestampParameters() throws SQLException {
         OffsetDateTime first = OffsetDateTime.parse("2026-01-01T00:00:00Z");
         statement.execute("SET TIME ZONE 'UTC'");
-        assertEquals("2026-01-01 00:00:00 2026-01-02 00:00:00", series("?, ?, ?", first, first.plusDays(1), "1 day"));
+        assertEquals("2026-01-01 00:00:00+00 2026-01-02 00:00:00+00",
+                series("?, ?, ?", first, first.plusDays(1), "1 day"));
     }
 
     @Test

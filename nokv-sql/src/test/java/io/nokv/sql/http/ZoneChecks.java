@@ -162,7 +162,7 @@ final class ZoneChecks {
         for (Map.Entry<String, Object> form : exact.entrySet()) {
             found(form.getKey(), time, "?", form.getValue());
         }
-        found("a literal of the text", time, "TIMESTAMP '" + exact.get("text") + "'");
+        found("a literal of the text", time, "TIMESTAMPTZ '" + exact.get("text") + "'");
         found("the text compared", time, "'" + exact.get("text") + "'");
         LocalDateTime local = row(time, r -> r.getObject(1, LocalDateTime.class));
         expect("LocalDateTime", here.toLocalDateTime(), local);
