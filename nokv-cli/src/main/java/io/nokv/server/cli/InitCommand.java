@@ -18,10 +18,10 @@ import io.nokv.server.database.ServerFile;
 import io.nokv.server.project.AcceptedHosts;
 import io.nokv.server.project.DatabaseChoice;
 import io.nokv.server.project.Environment;
+import io.nokv.server.project.GitCleanGuard;
 import io.nokv.server.project.Project;
 import io.nokv.server.project.ProjectFiles;
 import io.nokv.server.project.ServerUrl;
-import io.nokv.server.versioning.GitSetup;
 import io.nokv.sqlline.ControlCharacters;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -184,10 +184,7 @@ final class InitCommand implements Callable<Integer> {
             }
             Database.open(data, DatabaseOptions.of(config)).close();
         }
-        boolean concernsUser = !terminal.outputIsTerminal() || GitSetup.isInRepository(project.directory());
-        if ((ProjectFiles.ignoreInGit(project, data) || isNew) && concernsUser) {
-            terminal.warn(WarningCode.GIT_SETUP,
-                    "Git ignores the database and its blobs, so git clean -x would delete them; back them up");
-        }
+        ProjectFiles.ignoreInGit(project, data);
+        GitCleanGuard.protect(project, data);
     }
 }

@@ -65,6 +65,7 @@ final class ServerCommand implements Callable<Integer> {
             }
             LOG.log(Level.INFO, ConfigArguments.creationNotice(where.dataDirectory()));
         }
+        where.protectFromGit();
         if (where.file() != null) {
             LogReload.start(where.file(), config.log(), () -> config().log());
         }

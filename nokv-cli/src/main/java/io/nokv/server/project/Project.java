@@ -51,8 +51,7 @@ public record Project(Path directory, @Nullable ServerUrl url) {
     /** Rejects a project that another user could have placed above this user's directories. As in Git, sudo keeps the caller's projects. */
     public static void requireOwned(Path directory, Environment environment) {
         try {
-            Path process = Path.of("/proc/self");
-            String user = Files.exists(process) ? Files.getOwner(process).getName() : System.getProperty("user.name");
+            String user = currentUser();
             for (Path path : List.of(directory.toRealPath(), directory.resolve(FILE),
                     directory.resolve(ConfigFile.DEFAULT_NAME))) {
                 String owner = Files.exists(path, LinkOption.NOFOLLOW_LINKS)
@@ -67,6 +66,11 @@ public record Project(Path directory, @Nullable ServerUrl url) {
         } catch (IOException e) {
             throw new ConfigException("cannot check the owner of the project in " + directory + ": " + e);
         }
+    }
+
+    static String currentUser() throws IOException {
+        Path process = Path.of("/proc/self");
+        return Files.exists(process) ? Files.getOwner(process).getName() : System.getProperty("user.name");
     }
 
     /** Reads the project in a marked directory. */

@@ -37,8 +37,8 @@ public final class ProjectFiles {
         create(project.directory().resolve(ConfigFile.DEFAULT_NAME), config.toPrettyString() + "\n");
     }
 
-    /** Adds the data directory, its blobs and the local state of folders to {@code .gitignore}. Returns whether that was necessary. */
-    public static boolean ignoreInGit(Project project, Path data) throws IOException {
+    /** Adds the data directory, its blobs and the local state of folders to {@code .gitignore}. */
+    public static void ignoreInGit(Project project, Path data) throws IOException {
         Path file = project.directory().resolve(".gitignore");
         if (Files.isSymbolicLink(file)) {
             throw new IOException(file + " is a symbolic link, which Git does not follow");
@@ -56,11 +56,10 @@ public final class ProjectFiles {
         }
         missing.removeAll(text.lines().toList());
         if (missing.isEmpty()) {
-            return false;
+            return;
         }
         Files.writeString(file, (text.isEmpty() || text.endsWith("\n") ? "" : "\n") + String.join("\n", missing) + "\n",
                 StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-        return true;
     }
 
     private static void create(Path file, String text) throws IOException {

@@ -29,7 +29,7 @@ class ProjectTest {
 
     @Test
     void everyMountOfAProjectHasItsSettings() throws IOException {
-        assertContains("git clean -x", home.ok("init p").err());
+        home.ok("init p");
         UserShell below = home.cd("p/a/b");
         assertEquals("the project in " + home.file("p"), below.status("selected by"));
         assertEquals("not running", below.status("server"));

@@ -12,7 +12,7 @@ public enum WarningCode {
     INCOMPLETE_CHECK,
     /** The command has left a user, a snapshot or a cache entry that you should remove or update. */
     UNFINISHED_CLEANUP,
-    /** Git would record a file that must stay out of it, omit one that it needs, or delete the database. */
+    /** Git would record a file that must stay out of it, or omit one that it needs. */
     GIT_SETUP,
     /** More users can read a secret, a blob store or a file than you may intend. */
     EXPOSED_DATA,

@@ -16,6 +16,7 @@ import io.nokv.server.database.ReadOnlyDatabases;
 import io.nokv.server.database.ServerFile;
 import io.nokv.server.project.DatabaseChoice;
 import io.nokv.server.project.Environment;
+import io.nokv.server.project.GitCleanGuard;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -149,8 +150,16 @@ public class ConfigArguments {
         requireLocal();
         if (choice().project() != null && !isElsewhere()) {
             requireDatabase();
+            protectFromGit();
         } else if (!isElsewhere()) {
             announceCreation(terminal(), dataDirectory());
+        }
+    }
+
+    /** Keeps {@code git clean} from deleting the database of the project, if there is one. */
+    public final void protectFromGit() {
+        if (choice().project() != null && DataDirectory.holdsDatabase(dataDirectory())) {
+            GitCleanGuard.protect(choice().project(), dataDirectory());
         }
     }
 

@@ -24,6 +24,7 @@ import io.nokv.server.database.ServerFile;
 import io.nokv.server.project.ConfigEditor;
 import io.nokv.server.project.DatabaseChoice;
 import io.nokv.server.project.Environment;
+import io.nokv.server.project.GitCleanGuard;
 import io.nokv.server.project.PrivateFiles;
 import io.nokv.server.project.Project;
 import io.nokv.server.project.ProjectSecrets;
@@ -117,6 +118,7 @@ public final class SecureCommand implements Callable<Integer> {
         Path certificate = issues ? secrets.certificate() : Path.of(config.tls().certificate());
         try (Database database = open(config, config.tls().isOn() && Files.exists(certificate))) {
             secrets.create();
+            GitCleanGuard.protect(project, Path.of(config.data()).normalize());
             if (issues) {
                 new ProjectAuthority(secrets).issue(hosts);
             }

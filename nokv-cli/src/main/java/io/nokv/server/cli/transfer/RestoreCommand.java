@@ -114,6 +114,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 terminal.out()
                         .println(String.format(Locale.ROOT, "restored %s from the backup of %s: %,d bytes, %,d mounts",
                                 target, moment, backup.bytes(), database.namespace().mounts().size()));
+                where.protectFromGit();
                 RestoreNotices.print(terminal, database);
                 if (where.config().store().isElsewhere()) {
                     terminal.warn(WarningCode.RESTORE_TARGET,
