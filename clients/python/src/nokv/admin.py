@@ -151,9 +151,23 @@ class AdminCalls(Calls):
         info = self._call("GetStorageFormat", pb.GetStorageFormatRequest(), pb.StorageFormatInfo)
         return info.active, info.newest
 
-    def finalize_upgrade(self) -> int:
-        """Activates the newest format and returns it, as `nokv upgrade` does. Earlier releases then reject the database."""
-        return self._call("FinalizeUpgrade", pb.FinalizeUpgradeRequest(), pb.StorageFormatInfo).active
+    def check_upgrade(self) -> list[tuple[str, str]]:
+        """Returns the path and the creator of each entry of the mount that `finalize_upgrade` would make private."""
+        entries: list[tuple[str, str]] = []
+        start = 0
+        while True:
+            page = self._call("CheckUpgrade", pb.CheckUpgradeRequest(mount=self.mount, from_inode=start), pb.CheckUpgradeResponse)
+            entries += [(entry.path, entry.creator) for entry in page.entries]
+            start = page.next_inode
+            if not start:
+                return entries
+
+    def finalize_upgrade(self, keep_shared: bool = False) -> int:
+        """Activates the newest format and returns it, as `nokv upgrade` does. Earlier releases then reject the database.
+
+        With `keep_shared`, the existing entries stay shared when their mounts get private files.
+        """
+        return self._call("FinalizeUpgrade", pb.FinalizeUpgradeRequest(keep_shared=keep_shared), pb.StorageFormatInfo).active
 
     def list_blobs(self, token: str = "") -> tuple[list[str], list[str], str]:
         """Returns a page of the referenced blobs and of the uploads, and the next token, which is empty at the end."""
