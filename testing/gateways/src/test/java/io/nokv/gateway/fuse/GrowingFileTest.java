@@ -96,8 +96,7 @@ class GrowingFileTest {
     @Test
     void anotherMountFollowsALogThatIsNeverSynced() throws IOException {
         Path writer = Files.createDirectory(scratch.resolve("writer"));
-        MountContents contents = MountContents.open(namespace.client, MountedNamespace.MOUNT,
-                ContentOptions.DEFAULT.withBlobDirectory(scratch.resolve("contents")));
+        MountContents contents = MountContents.open(namespace.client, MountedNamespace.MOUNT, ContentOptions.DEFAULT);
         try (TestMount _ = TestMount.of(contents,
                 () -> FuseMount.mount(namespace.client, () -> {}, MountedNamespace.MOUNT, Namespace.ROOT_INODE,
                         contents, writer, Duration.ZERO));

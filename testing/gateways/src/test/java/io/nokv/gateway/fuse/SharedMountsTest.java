@@ -80,7 +80,7 @@ class SharedMountsTest {
     /** Each of the three names the blob directory in one of the accepted ways. */
     @BeforeAll
     static void start() throws IOException {
-        namespace = new MountedNamespace(scratch, TestServer::standalone);
+        namespace = new MountedNamespace(scratch, TestServer::withoutBlobStore);
         client = namespace.client;
         first = namespace.mounted;
         second = Files.createDirectory(scratch.resolve("second"));

@@ -54,8 +54,10 @@ record TestMount(FuseMount fuse, MountContents contents) implements AutoCloseabl
         assumeMountable();
         RetryPolicy retries = RetryPolicy.persistent(timeout);
         Namespace server = client instanceof NamespaceClient remote ? remote.withRetries(retries) : client;
+        // The directory serves only a mount that has no blob store.
+        boolean hasStore = !server.mount(MountedNamespace.MOUNT).storage().blobStore().isEmpty();
         MountContents contents = MountContents.open(server, MountedNamespace.MOUNT,
-                ContentOptions.DEFAULT.withBlobDirectory(blobDirectory));
+                ContentOptions.DEFAULT.withBlobDirectory(hasStore ? null : blobDirectory));
         return of(contents, () -> FuseMount.mount(server, retries::stop, MountedNamespace.MOUNT, root, null, contents,
                 Files.createDirectories(mountPoint), options, environment(clockNanos, features)));
     }

@@ -22,6 +22,12 @@ record TestServer(NamespaceClient client, Runnable release) implements AutoClose
         return new TestServer(server.connect(), server::close);
     }
 
+    /** Works like {@link #standalone}, for a test that names a blob directory. */
+    static TestServer withoutBlobStore(Path scratch) {
+        LocalServer server = LocalServer.start(scratch.resolve("data"), LocalServer.configWithoutBlobStores());
+        return new TestServer(server.connect(), server::close);
+    }
+
     @Override
     public void close() {
         client.close();

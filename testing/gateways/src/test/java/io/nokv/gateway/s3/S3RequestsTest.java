@@ -61,9 +61,9 @@ class S3RequestsTest {
     @BeforeAll
     static void start() throws Exception {
         database = new EmbeddedNamespace(directory.resolve("data"), 3_600_000);
+        gateway = LocalS3Gateway.start(database.namespace(), MOUNT, directory.resolve("s3"), Map.of());
         blobs = MountContents.open(database.namespace(), MOUNT,
                 ContentOptions.DEFAULT.withBlobDirectory(directory.resolve("s3")));
-        gateway = LocalS3Gateway.start(database.namespace(), MOUNT, directory.resolve("s3"), Map.of());
         ok(send("PUT", "", ""));
     }
 

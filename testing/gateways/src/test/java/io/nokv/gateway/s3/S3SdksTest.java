@@ -68,7 +68,7 @@ class S3SdksTest {
     @BeforeAll
     static void start() throws IOException {
         System.setProperty("aws.disableEc2Metadata", "true");
-        LocalServer server = LocalServer.start(directory.resolve("data"));
+        LocalServer server = LocalServer.start(directory.resolve("data"), LocalServer.configWithoutBlobStores());
         OPENED.register(server);
         namespace = server.database().namespace();
         MountContents contents = MountContents.open(namespace, MOUNT,

@@ -109,8 +109,7 @@ final class Peers implements AutoCloseable {
         impatient = own(LocalServer.start(directory.resolve("impatient"),
                 ConfigFile.find(config, directory).withPorts(null, 0, 0, 0).withPostgresPort(0)));
         namespace = server.database().namespace();
-        contents = own(MountContents.open(namespace, MOUNT,
-                ContentOptions.DEFAULT.withBlobDirectory(directory.resolve("blobs"))));
+        contents = own(MountContents.open(namespace, MOUNT, ContentOptions.DEFAULT));
         s3Port = own(S3Server.start(namespace, MOUNT, contents, S3ServerOptions.onLoopback(0, null))).port();
         String bucket = "http://127.0.0.1:" + s3Port + "/data";
         http("PUT", bucket, new byte[0]);
