@@ -99,6 +99,9 @@ final class ReleaseCheck implements Transport {
             if (isRecent) {
                 hasPassed = true;
                 release(next::send);
+            } else if (refusal != null && refusal.reason() == Reason.CLOSED) {
+                // As for a pipeline that did not start, the next attempt may have another server or password.
+                release(exchange -> exchange.lost(status, false));
             } else if (refusal != null) {
                 release(exchange -> exchange.refused(refusal));
             } else if (status.isOk() || status.getCode() == Status.Code.UNIMPLEMENTED) {

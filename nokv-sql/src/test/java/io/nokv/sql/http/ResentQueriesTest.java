@@ -109,8 +109,8 @@ class ResentQueriesTest {
     @Test
     void anAdvisoryLockIsTakenOnce() throws SQLException {
         assertEquals(List.of("t"), resent("SELECT (SELECT pg_try_advisory_lock(1)), " + PADDING));
-        assertEquals(List.of("true"), firstColumn("SELECT pg_advisory_unlock(1)"));
-        assertEquals(List.of("false"), firstColumn("SELECT pg_advisory_unlock(1)"));
+        assertEquals(List.of("t"), firstColumn("SELECT pg_advisory_unlock(1)"));
+        assertEquals(List.of("f"), firstColumn("SELECT pg_advisory_unlock(1)"));
     }
 
     /** An idle connection must not hold a large response that can be computed again. */

@@ -135,6 +135,7 @@ final class BulkWorkTest {
                 Statement sql = connection.createStatement()) {
             Database database = server.database();
             CopyManager copy = connection.unwrap(PGConnection.class).getCopyAPI();
+            connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
             sql.execute("CREATE TABLE t (id bigint PRIMARY KEY, path text)");
             assertCost(database, BUDGET_ROWS, 0.05, 5, () -> copy.copyIn("COPY t FROM STDIN",
                     lines(BUDGET_ROWS, i -> i + "\t/images/" + i * 31 % 9_973)));
