@@ -338,7 +338,7 @@ public final class Mounts {
     }
 
     /** Returns the stored settings of new mounts, with the configured ones in place of those that an earlier release has left unset. */
-    MountDefaultsRecord completedDefaults(View view) {
+    public MountDefaultsRecord completedDefaults(View view) {
         return defaults(view).completedBy(configured);
     }
 

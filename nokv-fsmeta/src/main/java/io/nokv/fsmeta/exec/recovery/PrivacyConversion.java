@@ -1,4 +1,4 @@
-package io.nokv.fsmeta.exec.mount;
+package io.nokv.fsmeta.exec.recovery;
 
 import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Attributes;
@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.PrivateChanges;
+import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.InodeScan;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.request.Transactions;
