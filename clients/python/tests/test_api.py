@@ -113,11 +113,10 @@ class MountTest(MountCase):
         client.snapshot("/", "v")
         self.assertEqual(b"second", self.fs.cat_file(self.root + "@v/d/f"))
         self.assertEqual(newest, client.resolve_version("v", "/d/f").snapshot)
-        # Without a path the label is ambiguous, as it always is with a server of an earlier release.
-        for resolve in (client.resolve_version, client._resolve_without_path):
-            self.assertReason("INVALID_ARGUMENT", resolve, "v")
-            self.assertReason("SNAPSHOT_NOT_FOUND", resolve, "none")
-            self.assertEqual(nokv.ResolvedVersion(newest.version, newest), resolve(str(newest.version)))
+        # Without a path the label is ambiguous.
+        self.assertReason("INVALID_ARGUMENT", client.resolve_version, "v")
+        self.assertReason("SNAPSHOT_NOT_FOUND", client.resolve_version, "none")
+        self.assertEqual(nokv.ResolvedVersion(newest.version, newest), client.resolve_version(str(newest.version)))
         client.schedule_snapshots("/d", daily=2)
         self.assertEqual([(newest.root, 0, 2)], [(one.root, one.hourly, one.daily) for one in client.snapshot_schedules()])
         client.schedule_snapshots("/d")
