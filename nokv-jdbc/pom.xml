@@ -54,7 +54,7 @@
               <filters>
                 <filter>
                   <artifact>io.nokv:nokv-common</artifact>
-                  <includes><include>io/nokv/base/net/**</include><include>io/nokv/base/scram/**</include><include>io/nokv/base/token/**</include></includes>
+                  <includes><include>io/nokv/base/net/**</include><include>io/nokv/base/release/**</include><include>io/nokv/base/scram/**</include><include>io/nokv/base/token/**</include></includes>
                 </filter>
                 <filter>
                   <artifact>org.apache.calcite.avatica:*</artifact>

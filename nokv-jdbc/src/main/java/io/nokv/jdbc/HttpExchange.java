@@ -1,7 +1,7 @@
 package io.nokv.jdbc;
 
-import io.nokv.base.format.ProductRelease;
 import io.nokv.base.net.Watchdog;
+import io.nokv.base.release.ProductRelease;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;

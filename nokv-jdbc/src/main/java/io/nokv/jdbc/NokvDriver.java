@@ -1,6 +1,6 @@
 package io.nokv.jdbc;
 
-import io.nokv.base.format.ProductRelease;
+import io.nokv.base.release.ProductRelease;
 import io.nokv.base.token.TokenFile;
 import java.io.IOException;
 import java.nio.file.Files;

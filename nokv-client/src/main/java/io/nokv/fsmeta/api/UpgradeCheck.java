@@ -8,6 +8,10 @@ import java.util.List;
  * @param next the inode at which the next page starts, or 0 after the last page. A page before the last can be empty
  */
 public record UpgradeCheck(List<LostEntry> entries, long next) {
-    /** @param path the {@linkplain NameEscapes escaped} path of one of the inode's names */
+    /**
+     * An entry that other logins would lose.
+     *
+     * @param path the {@linkplain NameEscapes escaped} path of one of the inode's names
+     */
     public record LostEntry(String path, String creator) {}
 }

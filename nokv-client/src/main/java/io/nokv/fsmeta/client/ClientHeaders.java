@@ -7,7 +7,7 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ForwardingClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.nokv.base.format.ProductRelease;
+import io.nokv.base.release.ProductRelease;
 import io.nokv.fsmeta.grpc.wire.WireResponseLimit;
 
 /** The interceptor that states the client's release, and its response limit on every call that does not carry its own. */

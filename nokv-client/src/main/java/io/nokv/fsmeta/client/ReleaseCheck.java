@@ -5,7 +5,7 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.nokv.base.format.ProductRelease;
+import io.nokv.base.release.ProductRelease;
 import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.MutationResult.Refusal;
 import io.nokv.fsmeta.api.Reason;

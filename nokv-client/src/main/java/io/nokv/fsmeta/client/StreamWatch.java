@@ -1,6 +1,6 @@
 package io.nokv.fsmeta.client;
 
-import io.nokv.base.format.ProductRelease;
+import io.nokv.base.release.ProductRelease;
 import io.nokv.fsmeta.api.Namespace.Watch;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;

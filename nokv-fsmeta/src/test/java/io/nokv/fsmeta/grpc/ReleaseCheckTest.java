@@ -12,7 +12,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
-import io.nokv.base.format.ProductRelease;
+import io.nokv.base.release.ProductRelease;
 import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -24,6 +24,7 @@ import io.nokv.proto.fsmeta.v1.ListMountsRequest;
 import io.nokv.proto.fsmeta.v1.ListMountsResponse;
 import io.nokv.testing.Tier;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.EnumSet;
@@ -81,8 +82,8 @@ final class ReleaseCheckTest {
     @BeforeEach
     void start() throws IOException {
         Service service = new Service();
-        server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)).addService(service)
-                .intercept(service).build().start();
+        server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .addService(service).intercept(service).build().start();
     }
 
     @AfterEach

@@ -1,7 +1,7 @@
 package io.nokv.sql.avatica;
 
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.ProductRelease;
+import io.nokv.base.release.ProductRelease;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -53,7 +53,8 @@ class UpperLayersTest {
     @Test
     void theDriverKnowsNothingOfTheDatabase() {
         assertEquals(Set.of(),
-                strangersOf("io.nokv.jdbc", List.of("io.nokv.base.net", "io.nokv.base.scram", "io.nokv.base.token")));
+                strangersOf("io.nokv.jdbc",
+                        List.of("io.nokv.base.net", "io.nokv.base.release", "io.nokv.base.scram", "io.nokv.base.token")));
     }
 
     @Test

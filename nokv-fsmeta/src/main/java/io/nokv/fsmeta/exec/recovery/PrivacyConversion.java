@@ -81,7 +81,11 @@ public record PrivacyConversion(TxnRunner runner, Mounts mounts, Transactions tr
         }
     }
 
-    /** @param keepsShared whether all existing entries stay shared */
+    /**
+     * Converts the mounts.
+     *
+     * @param keepsShared whether all existing entries stay shared
+     */
     public void run(boolean keepsShared) {
         if (isDone()) {
             return;

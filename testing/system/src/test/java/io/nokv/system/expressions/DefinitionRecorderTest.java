@@ -49,7 +49,8 @@ final class DefinitionRecorderTest {
     void records(DefinitionCorpus corpus) throws Exception {
         Path recorded = Files.createDirectory(directory.resolve("recorded"));
         Path data = recorded.resolve("data");
-        SplittableRandom random = new SplittableRandom(RunSeed.get() * 31 + corpus.ordinal());
+        SplittableRandom random = new SplittableRandom(
+                RunSeed.get() * 31 + List.of(DefinitionCorpus.values()).indexOf(corpus));
         System.out.println("seed " + RunSeed.get());
         List<Entry> entries = new ArrayList<>();
         try (ChildProcess server = start(data)) {

@@ -505,14 +505,14 @@ final class RandomDriverCallsTest {
         String actual = outcome(call, nokv);
         compared++;
         if (!expected.startsWith(FAILED) && !expected.equals(actual)
-                && !isListedDifference(kind, value, actual, expected)) {
+                && !isListedDifference(kind, value, actual)) {
             differences.putIfAbsent(kind.replaceAll("^(var)?char\\S*", "text") + actual.startsWith(FAILED),
                     kind + " of '" + value + "': " + actual + ", pgJDBC " + expected);
         }
     }
 
     /** Returns whether the manual lists a difference. None concerns a stored value. */
-    private boolean isListedDifference(String kind, String value, String actual, String expected) {
+    private boolean isListedDifference(String kind, String value, String actual) {
         // Allowed: driver-values
         if (value == null || kind.contains(" set")) {
             return false;

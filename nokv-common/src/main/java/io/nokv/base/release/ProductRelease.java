@@ -1,4 +1,4 @@
-package io.nokv.base.format;
+package io.nokv.base.release;
 
 /** The release of this code, and the oldest release whose clients and servers it works with. */
 public final class ProductRelease {
