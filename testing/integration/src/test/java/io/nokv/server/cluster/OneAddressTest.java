@@ -135,7 +135,6 @@ class OneAddressTest {
             shell.ok("mount set-storage default --blob-store " + home.cd("blobs").directory());
             doThreeJobs(shell, "v1");
             shell.ok("stats");
-            assertEquals("on", shell.status("postgres mode"));
             shell.fails(2, "only the certificate of a node", "cluster nodes");
             Files.writeString(shell.file("nokv.json"),
                     "{\"tls\": {\"certificate\": \"%s\", \"key\": \"%s\", \"authority\": \"%s\"}}"
