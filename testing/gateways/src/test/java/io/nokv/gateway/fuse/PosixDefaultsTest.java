@@ -107,6 +107,14 @@ final class PosixDefaultsTest {
         return new MountedNamespace(scratch, _ -> new TestServer(server.connect(), () -> {}));
     }
 
+    /** Gives the mount the options that one of an earlier release has. */
+    private static LocalServer withoutOptions(LocalServer server) {
+        for (MountOption option : MountOption.values()) {
+            server.database().namespace().contents().setOption(MOUNT, option, false);
+        }
+        return server;
+    }
+
     private static void createWithoutOwner(LocalServer server, NamespaceClient client, String directory)
             throws Exception {
         try (Connection connection = DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress() + "/" + MOUNT);
@@ -155,7 +163,7 @@ final class PosixDefaultsTest {
                 become(2, 9, 0o22); print(os.access("team/%1$s", os.W_OK, effective_ids=True))
                 """;
         try (LocalServer server = LocalServer.start(scratch.resolve("data"));
-                MountedNamespace t = mount(server)) {
+                MountedNamespace t = mount(withoutOptions(server))) {
             python(t.mounted, "os.mkdir('team'); os.chown('team', 5, 9); os.chmod('team', 0o775);"
                     + " acl('team', (1, 7), (4, 5), (8, 7), (16, 7), (32, 5))");
             assertEquals("False", python(t.mounted, share.formatted("before")).strip());
