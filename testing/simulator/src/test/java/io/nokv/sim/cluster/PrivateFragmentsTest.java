@@ -39,10 +39,6 @@ final class PrivateFragmentsTest {
             cluster.run(admin, "GRANT ALL ON DIRECTORY '/data' TO cy");
             cluster.run(admin, "GRANT SELECT ON DIRECTORY '/' TO dee");
             cluster.on(1, process -> process.namespace().contents().setOption(MOUNT, MountOption.PRIVATE_FILES, true));
-            // A real node notifies the others of new users. A simulated one learns of them with its next timestamp.
-            for (long node : new long[]{cluster.gateway(), cluster.store()}) {
-                cluster.on(node, process -> process.namespace().readVersion());
-            }
             SqlClient creator = cluster.connect(cluster.gateway(), "cy");
             for (int project : OWNING_PROJECTS) {
                 String keys = TOP + "/p" + project + "/keys";

@@ -29,6 +29,8 @@ final class SqlClient implements AutoCloseable {
 
     SqlClient(long node, NokvSqlEngine engine, LocalNamespace namespace, String user) {
         this.node = node;
+        // A real node notifies the others of new users. A simulated one learns of them with its next timestamp.
+        namespace.readVersion();
         AccessControl access = new AccessControl(namespace, true);
         this.session = engine.forClients(access::as, access::isAdministrator)
                 .open(new SessionOptions(MOUNT, user, user, ZoneOffset.UTC, true));
