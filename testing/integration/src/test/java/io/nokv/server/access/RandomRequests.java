@@ -35,6 +35,7 @@ final class RandomRequests {
             entry("draft", Arguments::directory), entry("RollbackRequest.version", Arguments::pastVersion),
             entry("root_inode", Arguments::snapshotRoot), entry("inode", Arguments::inode),
             entry("inodes", Arguments::inode), entry("further_inodes", Arguments::inode),
+            entry("from_inode", a -> a.oneIn(2) ? 0 : a.inode()),
             entry("CloseRequest.inode", Arguments::openInode),
             entry("LockInfo.inode", Arguments::openInode), entry("session", Arguments::session),
             entry("name", Arguments::name), entry("names", Arguments::name), entry("from_name", Arguments::name),
