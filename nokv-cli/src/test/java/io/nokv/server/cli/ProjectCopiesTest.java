@@ -342,7 +342,7 @@ class ProjectCopiesTest {
         original.ok("mount register old");
         original.ok("mount retire old");
         home.copy("original/nokv-data", "copy");
-        CapturedRun backup = home.ok("backup ./backups --data copy");
+        CapturedRun backup = home.ok("backup ./backups --data copy --no-blobs");
         assertFalse(backup.out().contains("held until"), backup.out());
         assertContains("its original can still delete", backup.err());
         assertContains("held until", original.ok("backup ./backups --no-blobs").out());
