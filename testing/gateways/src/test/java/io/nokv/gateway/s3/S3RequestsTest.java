@@ -407,7 +407,7 @@ class S3RequestsTest {
 
     @Test
     void aDamagedBlobIsNotServed() throws Exception {
-        ok(send("PUT", "damaged", "original bytes"));
+        ok(send("PUT", "damaged", "too large to be inline".repeat(400)));
         EmbeddedNamespace.damageBlob(database.namespace(), "/bucket/damaged", directory.resolve("s3"));
         HttpResponse<String> response = send("GET", "damaged", "");
         fails("InvalidObjectState", response);
