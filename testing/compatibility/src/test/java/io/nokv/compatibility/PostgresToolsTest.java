@@ -61,7 +61,7 @@ class PostgresToolsTest {
 
     @Test
     void psqlDescribesTablesAndDatabases() throws IOException, InterruptedException {
-        String described = psql("\\d dentries", "\\dt", "\\l", "\\du", "\\dn");
+        String described = psql("\\d nokv.dentries", "\\dt nokv.*", "\\l", "\\du", "\\dn");
         assertTrue(described.contains("parent|bigint||not null|\n"), described);
         assertTrue(described.contains("\"dentries_pk\" PRIMARY KEY, btree (mount, parent, name)"), described);
         assertTrue(described.contains("nokv|snapshots|table|nokv\n"), described);

@@ -3,6 +3,7 @@ package io.nokv.server.database;
 import static io.nokv.server.database.Format6Recipe.MOUNT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.testing.Tier;
@@ -28,7 +29,11 @@ class Format6Test extends ReleasedStores {
         assertEquals("a", value(url, "ada", "SELECT name FROM SUBTREE('/pub', snapshot => 'v1') WHERE type = 'FILE'"));
         assertEquals("/gone", value(url, "root", "SELECT path FROM DETACHED()"));
         assertEquals("1", value(url, "root", "SELECT id FROM fresh"));
-        assertEquals("120", value(url, "ada", "SELECT substring('frame_120' FROM '.*?_(\\d+)')"));
+        // Only stored definitions keep the rules of release 0.6.0, by which the group has all digits.
+        assertEquals("1", value(url, "ada", "SELECT substring('frame_120' FROM '.*?_(\\d+)')"));
+        SQLException newPattern = assertThrows(SQLException.class,
+                () -> value(url, "root", "CREATE VIEW matched AS SELECT 'a' ~ 'a' AS found"));
+        assertTrue(newPattern.getMessage().contains("regular expressions"), newPattern::getMessage);
         assertEquals("new",
                 value(url, "root", "SELECT state FROM sessions WHERE began = '2026-01-02 03:04:05.123456+00'"));
         assertEquals("100", value(url, "ada", "SELECT ticket FROM boxes"));

@@ -39,8 +39,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Random statements give the rows that PostgreSQL gives, for any user on either port. {@code -Dnokv.statements=1000000} compares that many, in as
@@ -103,11 +101,10 @@ final class AgainstPostgresTest {
         }
     }
 
-    @ParameterizedTest(name = "a project's configuration: {0}")
-    @ValueSource(booleans = {true, false})
-    void sameRows(boolean asProject, @TempDir Path directory) {
+    @Test
+    void sameRows( @TempDir Path directory) {
         LongStream.rangeClosed(FIRST / BLOCK, (FIRST + STATEMENTS - 1) / BLOCK).parallel()
-                .forEach(block -> block(block, asProject, directory));
+                .forEach(block -> block(block, directory));
         System.out.println(summary());
         assertTrue(differences.isEmpty(), () -> differences.size() + " differences" + String.join("\n", differences));
         assertTrue(failed.sum() * 10 <= compared.sum(), () -> failed + " of " + compared + " statements fail on both");
@@ -158,10 +155,9 @@ final class AgainstPostgresTest {
                 + ", differences " + differences.size();
     }
 
-    private void block(long block, boolean asProject, Path directory) {
+    private void block(long block, Path directory) {
         String name = "answers_" + Long.toUnsignedString(SEED) + "_" + block;
-        try (LocalServer nokv = LocalServer.start(directory.resolve(name),
-                asProject ? LocalServer.config() : LocalServer.config());
+        try (LocalServer nokv = LocalServer.start(directory.resolve(name));
                 Clients clients = new Clients(nokv);
                 OtherEngine plainEngine = new OtherEngine(nokv.database(), NokvSqlEngine::openPlain);
                 OtherEngine dividingEngine = new OtherEngine(nokv.database(), NokvSqlEngine::openDividing);

@@ -22,7 +22,7 @@ final class Changes {
 
     private static final Scope ENTRIES = new Scope(
             List.of(column("parent", LONG), column("name", TEXT), column("inode", LONG), column("size", LONG),
-                    column("mode", LONG), column("uid", LONG), column("type", TEXT)),
+                    column("mode", LONG), column("uid", LONG), Scope.Column.named("upper(entries.type)", TEXT)),
             List.of("entries.parent", "entries.name"), null);
 
     private static final Scope RETURNED = new Scope(

@@ -52,7 +52,7 @@ final class Reports {
                 case 2 -> "parent IN (" + Rows.directory(dice) + ", " + Rows.directory(dice) + ")";
                 case 3 -> "name" + dice.pick(" LIKE ", " NOT LIKE ")
                         + dice.pick("'%a'", "'%1'", "'a%'", "'%b%'", "'%'", "'_'");
-                case 4 -> "type" + dice.pick(" = ", " <> ") + dice.pick("'FILE'", "'DIRECTORY'", "'file'");
+                case 4 -> "type" + dice.pick(" = ", " <> ") + dice.pick("'FILE'", "'DIRECTORY'", "'FIFO'");
                 case 5 -> "size" + dice.pick(" > ", " <= ", " = ", " <> ") + dice.below(8) * 100;
                 case 6 -> "uid IN (" + dice.below(3) + ", " + dice.below(3) + ")";
                 default -> "size BETWEEN " + dice.below(4) * 100 + " AND " + dice.below(8) * 100;

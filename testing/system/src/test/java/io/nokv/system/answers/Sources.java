@@ -108,7 +108,8 @@ final class Sources {
         }
         if (!table.equals("dentries")) {
             NUMBERS.forEach(name -> columns.add(Scope.Column.named(alias + "." + name, LONG)));
-            columns.add(Scope.Column.named(alias + ".type", TEXT));
+            // The column itself rejects a comparison with a text that it never has.
+            columns.add(Scope.Column.named("upper(" + alias + ".type)", TEXT));
             columns.add(Scope.Column.named(alias + ".mtime", TIME));
         }
         List<String> key = table.equals("inodes")

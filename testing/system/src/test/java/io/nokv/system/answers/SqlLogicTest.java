@@ -93,12 +93,19 @@ final class SqlLogicTest {
             setPlanMode(nokv, "force_generic_plan");
             for (int i = 0; i < script.steps().size() && wanted > 0 && left > 0; i++) {
                 LogicScript.Step step = script.steps().get(i);
+                if (!step.isQuery() && step.sql().startsWith("DROP VIEW")) {
+                    // SQLite drops a view under another view. The files drop the dependent views next.
+                    step = new LogicScript.Step(
+                            step.sql().strip().replaceFirst("^DROP VIEW (IF EXISTS )?", "DROP VIEW IF EXISTS ") + " CASCADE",
+                            "", "", step.expected());
+                }
                 if (!step.isQuery()) {
+                    String sql = step.sql();
                     LogicScript.Step temporary = new LogicScript.Step(
                             step.sql().replaceFirst("^CREATE (TABLE|VIEW)", "CREATE TEMP $1"), "", "", step.expected());
                     pending.add(temporary);
                     assertEquals(step.expected(), execute(nokv, isPermanent ? step : temporary),
-                            () -> script.name() + ": " + step.sql());
+                            () -> script.name() + ": " + sql);
                 } else if (random.nextLong(left--) < wanted) {
                     wanted--;
                     check(step, nokv, postgres, pending);

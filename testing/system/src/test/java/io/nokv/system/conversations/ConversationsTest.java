@@ -66,14 +66,13 @@ final class ConversationsTest {
         nokv = LocalServer.start(directory);
         postgres = PostgresServer.start(SourceTree.resolve("testing/system/target/postgres-conversations"),
                 Map.of("fsync", "off",
-                        "shared_buffers", "16MB", "timezone", "UTC", "log_min_messages", "fatal", "search_path", "nokv",
+                        "shared_buffers", "16MB", "timezone", "UTC", "log_min_messages", "fatal", "search_path", "public, nokv",
                         "statement_timeout", "1h"));
         try (Peer setup = postgres(List.of())) {
-            assertEquals(List.of("C CREATE SCHEMA", "C CREATE TABLE", "C ALTER DATABASE", "C ALTER DATABASE", "Z I"),
+            assertEquals(List.of("C CREATE SCHEMA", "C CREATE TABLE", "C ALTER DATABASE", "Z I"),
                     setup.query("""
                             CREATE SCHEMA nokv;
-                            CREATE TABLE entries (parent bigint, name varchar, size bigint, PRIMARY KEY (parent, name));
-                            ALTER DATABASE postgres SET default_transaction_isolation = 'repeatable read';
+                            CREATE TABLE nokv.entries (parent bigint, name varchar, size bigint, PRIMARY KEY (parent, name));
                             ALTER DATABASE postgres SET DateStyle = 'ISO, MDY'"""));
         }
     }

@@ -19,8 +19,10 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 
 /** A session of NoKV's JDBC driver, whose results are converted to PostgreSQL's types and text. */
@@ -35,6 +37,7 @@ final class JdbcClient implements AutoCloseable {
 
     private final Connection connection;
     private final ZoneId zone;
+    private final Map<String, DataType> typesByName = new HashMap<>();
 
     JdbcClient(int port, String zone, Login login) throws SQLException {
         this.connection = DriverManager
@@ -78,7 +81,7 @@ final class JdbcClient implements AutoCloseable {
         ResultSetMetaData metadata = result.getMetaData();
         List<DataType> types = new ArrayList<>();
         for (int i = 1; i <= metadata.getColumnCount(); i++) {
-            types.add(DataTypes.of(Column.Type.valueOf(metadata.getColumnTypeName(i).replace(' ', '_'))));
+            types.add(typeNamed(metadata.getColumnTypeName(i)));
         }
         List<List<String>> rows = new ArrayList<>();
         while (result.next()) {
@@ -89,6 +92,21 @@ final class JdbcClient implements AutoCloseable {
             rows.add(row);
         }
         return new Result(types.stream().map(DataType::oid).toList(), List.of(), rows, null, null);
+    }
+
+    private DataType typeNamed(String name) throws SQLException {
+        if (!typesByName.containsKey(name)) {
+            try (PreparedStatement lookup = connection.prepareStatement("SELECT oid FROM pg_type WHERE typname = ?")) {
+                lookup.setString(1, name);
+                try (ResultSet oid = lookup.executeQuery()) {
+                    if (!oid.next()) {
+                        throw new AssertionError("pg_type lacks the reported type " + name);
+                    }
+                    typesByName.put(name, Objects.requireNonNull(DataTypes.ofOid(oid.getInt(1)), name));
+                }
+            }
+        }
+        return typesByName.get(name);
     }
 
     private String text(ResultSet result, int column, DataType type) throws SQLException {
