@@ -41,6 +41,11 @@ class Format8Test extends ReleasedStores {
         assertEquals(List.of(), ada.readDir(MOUNT, Format8Recipe.inode(root, "/tree/old"), null, 1, 0).items());
     }
 
+    @Override
+    int formatAfterCheck() {
+        return StorageFormat.NEWEST;
+    }
+
     /** The kept attributes expire, so only the final check of the database reads them. */
     private static void checkRows(Namespace root, Namespace ada, String url) throws IOException, SQLException {
         assertEquals(StoredRights.recorded("features-8"), StoredRights.of(root, Map.of("ada", ada)));

@@ -10,8 +10,11 @@ import java.sql.SQLException;
 /** A trigger that kills the session which first changes the format of a PostgreSQL store. Closing checks that the migration was repeated. */
 final class KilledMigration implements AutoCloseable {
     private final PostgresAddress address;
+    private final int finalFormat;
 
-    KilledMigration(PostgresAddress address) throws SQLException {
+    /** @param finalFormat the format that the store must have when this object is closed */
+    KilledMigration(PostgresAddress address, int finalFormat) throws SQLException {
+        this.finalFormat = finalFormat;
         this.address = address;
         InstalledPostgres.shared().execute(address.database(),
                 """
@@ -20,7 +23,8 @@ final class KilledMigration implements AutoCloseable {
                           IF nextval('public.attempts') = 1 THEN PERFORM pg_terminate_backend(pg_backend_pid()), pg_sleep(60); END IF;
                           RETURN NEW;
                         END $$;
-                        CREATE TRIGGER kill_first AFTER UPDATE OF format ON nokv.store FOR EACH ROW EXECUTE FUNCTION public.kill_first()""");
+                        CREATE TRIGGER kill_first AFTER UPDATE OF format ON nokv.store FOR EACH ROW WHEN (NEW.format <= %d)
+                        EXECUTE FUNCTION public.kill_first()""".formatted(StorageFormat.OLDEST));
     }
 
     private long count(String query) throws SQLException {
@@ -30,6 +34,6 @@ final class KilledMigration implements AutoCloseable {
     @Override
     public void close() throws SQLException {
         assertEquals(2, count("SELECT nextval('public.attempts') - 1"));
-        assertEquals(StorageFormat.OLDEST, count("SELECT format FROM nokv.store"));
+        assertEquals(finalFormat, count("SELECT format FROM nokv.store"));
     }
 }

@@ -9,6 +9,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.StorageFormat;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.FileLock;
@@ -154,7 +155,8 @@ class PostgresUpgradeTest {
             Tier.requireAll();
         }
         PostgresAddress address = restore(dump);
-        try (KilledMigration _ = new KilledMigration(address); Database database = open(address, active)) {
+        try (KilledMigration _ = new KilledMigration(address, StorageFormat.OLDEST);
+                Database database = open(address, active)) {
             assertWhole(database);
             assertRecentHistory(database.namespace());
         }

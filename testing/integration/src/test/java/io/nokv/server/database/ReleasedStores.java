@@ -49,6 +49,11 @@ abstract class ReleasedStores {
     /** Checks the opened database through the clients of the superuser and of the user {@code ada}. */
     abstract void check(Namespace root, Namespace ada, String jdbcAddress) throws IOException, SQLException;
 
+    /** Returns the active format after {@link #check}, which may finalize the upgrade. */
+    int formatAfterCheck() {
+        return StorageFormat.OLDEST;
+    }
+
     private Path unpack(String name) throws IOException {
         Path target = Files.createDirectory(directory.resolve(name));
         DataDirectoryRecipe.unpack(name, target);
@@ -99,7 +104,7 @@ abstract class ReleasedStores {
             String error = CapturedRun.of(command, "--config", config.toString()).expect(1).err();
             assertTrue(error.contains("has format " + format + ", and this command does not migrate it"), error);
         }
-        try (KilledMigration _ = new KilledMigration(address)) {
+        try (KilledMigration _ = new KilledMigration(address, formatAfterCheck())) {
             checkServer(directory.resolve("data"), ConfigFile.find(config, directory));
         }
     }
