@@ -180,6 +180,20 @@ class BucketRequestsTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"CHECKED", "REJECTED"})
+    void theFirstOwnerStaysUntilItIsReplaced(Conditions mode) throws IOException {
+        conditions.complete(mode);
+        try (S3Clients s3 = S3Clients.open(settings)) {
+            S3Store store = new S3Store(s3, "s3://acme/blobs");
+            store.claim("first", false);
+            store.claim("second", false);
+            assertEquals("first", store.owner());
+            store.claim("third", true);
+            assertEquals("third", store.owner());
+        }
+    }
+
     private static void write(HostedBlobs blobs, S3Store store, int id, int value) throws IOException {
         BlobId blob = new BlobId(id, 1);
         byte[] bytes = blobs.newArray(100);

@@ -10,6 +10,8 @@ public enum FormatFeature {
     PRIVATE_BY_DEFAULT(10, "private files in every mount"),
     /** An earlier release would take the definition for damaged. */
     OWN_REGEX_RULES(10, "a view, default or check whose rules for regular expressions differ from the database's"),
+    /** An earlier release would release the blobs that the snapshot's symlinks reach, and misread its row. */
+    SNAPSHOTS_OF_TREES(10, "a snapshot that holds only the blobs of its own tree"),
     ;
 
     private final int format;

@@ -27,6 +27,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 public final class S3Store implements BlobStore {
     private static final int CONFLICT = 409;
     private static final int PRECONDITION_FAILED = 412;
+    private static final int NOT_IMPLEMENTED = 501;
 
     /** Whether the service rejects a conditional write of an existing object. */
     private enum Conditions {
@@ -234,7 +235,12 @@ public final class S3Store implements BlobStore {
                             put -> put.bucket(bucket).key(prefix + OWNER).ifNoneMatch(replace ? null : "*"),
                             RequestBody.fromString(owner + "\n")));
         } catch (IOException e) {
-            if (replace || (status(e) != PRECONDITION_FAILED && status(e) != CONFLICT)) {
+            if (!replace && status(e) == NOT_IMPLEMENTED) {
+                // The service has no conditional writes, so two mounts that claim the store at the same moment can both succeed.
+                if (owner() == null) {
+                    claim(owner, true);
+                }
+            } else if (replace || (status(e) != PRECONDITION_FAILED && status(e) != CONFLICT)) {
                 throw e;
             }
         }

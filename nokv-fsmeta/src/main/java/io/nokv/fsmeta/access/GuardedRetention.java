@@ -35,7 +35,7 @@ record GuardedRetention(LocalNamespace all, Rights rights) implements SnapshotRe
         return all.retention().estimateSpace(mount);
     }
 
-    /** Hides ordinary snapshots from a user who sees only a part of the mount, because they hold the blobs of all of it. */
+    /** Hides ordinary snapshots from a user who sees only a part of the mount, because they can hold blobs anywhere in it. */
     @Override
     public List<Space> measureBlobs(String mount) {
         if (rights.requireRead(mount) == null) {

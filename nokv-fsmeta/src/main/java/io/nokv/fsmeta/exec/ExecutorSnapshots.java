@@ -79,7 +79,7 @@ interface ExecutorSnapshots extends ExecutorCalls {
     @Override
     default SnapshotInfo createFixedSnapshot(String mount, long rootInode, String label, String message, String author,
             boolean keepExisting) {
-        return gate().change(() -> parts().snapshots.publishFixed(parts().horizons, mount, rootInode, label, message,
+        return gate().change(() -> parts().snapshots.publishFixed(mount, rootInode, label, message,
                 author, keepExisting));
     }
 

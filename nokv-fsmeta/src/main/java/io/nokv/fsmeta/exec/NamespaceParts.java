@@ -13,6 +13,7 @@ import io.nokv.fsmeta.exec.content.BackupHolds;
 import io.nokv.fsmeta.exec.content.BlobCollector;
 import io.nokv.fsmeta.exec.content.Horizons;
 import io.nokv.fsmeta.exec.content.LabelledVersions;
+import io.nokv.fsmeta.exec.content.SymlinkTargets;
 import io.nokv.fsmeta.exec.content.UploadLeases;
 import io.nokv.fsmeta.exec.draft.CommitLabels;
 import io.nokv.fsmeta.exec.draft.DraftTable;
@@ -154,7 +155,9 @@ final class NamespaceParts {
         numbers = new InodeNumbers(runner, ports.scheduler(), attempts, options, policies.numbering());
         quotas = new Quotas(runner, options, counters, attempts, mounts, led, usage, conversion, allowances);
         DirectoryCache directories = policies.newDirectoryCache();
-        snapshots = new Snapshots(runner, expiry, attempts, mounts, led, directories, journaled);
+        horizons = new Horizons(runner);
+        SymlinkTargets symlinks = new SymlinkTargets(runner, horizons, directories);
+        snapshots = new Snapshots(runner, expiry, attempts, mounts, led, directories, journaled, horizons);
         earlierAnswers = new EarlierAnswers(ports.clock(), options.requestTtlMillis());
         users = new UserTable(runner, ports, attempts, mounts);
         AncestorCache ancestors = new AncestorCache(runner);
@@ -178,14 +181,13 @@ final class NamespaceParts {
             columns.lendTo(directories::borrow);
         }
         changeSets = new ChangeSets(runner, ports, expiry, options, counters, settings, journaled, mounts, numbers,
-                usageCommits, quotas, trash, ancestors, directories, lockWaits, led, totals, columns,
-                this::isRestoring);
+                usageCommits, quotas, trash, ancestors, directories, lockWaits, led, totals, columns, horizons, this::isRestoring);
         viewSources = new ViewSources(mounts, quotas, snapshots, trash, directories, ancestors, changeSets.liveSessions,
-                changeSets.horizons, totals,
+                horizons, totals,
                 new AtomicReference<>(columns),
                 ports.memory().prefetches(), journalReads, journals.claims(), runner,
                 new TableCounters(attempts), new UnpublishedSpaces(attempts),
-                new LabelledVersions(runner, changeSets.horizons));
+                new LabelledVersions(runner, horizons, symlinks));
         transactions = new Transactions(runner, options, reads, counters, attempts, mounts, earlierAnswers,
                 asynchronous, changeSets, view -> new ExecutorView(viewSources, view, null), directories,
                 journals.claims());
@@ -193,18 +195,17 @@ final class NamespaceParts {
                 viewSources.unpublished(),
                 this::isRestoring);
         restores = new RestoreJobs(runner, ports, mounts, led, leases, changeSets, reclaimer, transactions);
-        commitLabels = new CommitLabels(runner, ports, attempts, snapshots, changeSets.horizons, led);
-        merges = new TreeMerges(runner, ports, attempts, mounts, transactions, reclaimer, changeSets.horizons,
+        commitLabels = new CommitLabels(runner, ports, attempts, snapshots, horizons, led);
+        merges = new TreeMerges(runner, ports, attempts, mounts, transactions, reclaimer, horizons,
                 commitLabels, policies.storesJobLeases());
-        DraftTable.startSweeping(runner, attempts, changeSets.horizons, led);
+        DraftTable.startSweeping(runner, attempts, horizons, led);
         storedHolds = new StoredHolds(runner, mounts, journalWorker, restores, reclaimer);
-        horizons = changeSets.horizons;
         uploads = new UploadLeases(ports, expiry, attempts, mounts, changeSets.anchors, horizons, changeSets.blobFence);
         patches = new PatchTable(runner, transactions, commitLabels, uploads);
         publisher = new PatchPublisher(runner, ports, mounts, transactions, commitLabels, merges);
         historyMarks = new HistoryMarks(runner, ports, attempts, mounts);
         holds = new BackupHolds(runner, expiry, attempts, mounts, storedHolds::blobPins);
-        collector = new BlobCollector(runner, ports, attempts, led, horizons, uploads, holds);
+        collector = new BlobCollector(runner, ports, attempts, led, horizons, uploads, holds, symlinks);
         watches = new Watches(runner, mounts, feed);
         sessions = new Sessions(runner, ports, mounts, led, transactions);
         fileLocks = new FileLocks(runner, ports, mounts, led, lockWaits, transactions, restoreCompletion::tokenOffset);

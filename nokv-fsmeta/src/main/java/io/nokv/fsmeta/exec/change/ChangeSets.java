@@ -62,7 +62,7 @@ public final class ChangeSets {
             MountSettings settings, JournaledMounts journaled,
             Mounts mounts, InodeNumbers numbers, UsageCommits usage, Quotas quotas, TrashKnowledge trash,
             AncestorCache ancestors, DirectoryCache directories, LockWaits lockWaits, LedMounts led,
-            SubtreeTotals totals, @Nullable ColumnCache columns,
+            SubtreeTotals totals, @Nullable ColumnCache columns, Horizons horizons,
             Predicate<NamespaceReads> isRestoring) {
         this.runner = runner;
         this.ports = ports;
@@ -85,7 +85,7 @@ public final class ChangeSets {
         this.liveSessions = new LiveSessions(runner);
         this.anchors = new Anchors(runner);
         this.attachments = new Attachments(runner);
-        this.horizons = new Horizons(runner);
+        this.horizons = horizons;
         this.blobFence = new BlobFence(mounts);
         this.blobs = new BlobReferences(ports, expiry, blobFence);
         this.isRestoring = isRestoring;

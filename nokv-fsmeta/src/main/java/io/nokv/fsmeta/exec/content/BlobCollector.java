@@ -72,19 +72,21 @@ public final class BlobCollector {
     private final Horizons horizons;
     private final UploadLeases uploads;
     private final BackupHolds holds;
+    private final SymlinkTargets symlinks;
     private final MountWorker worker;
     /** Null unless this is a node of a cluster. */
     private final @Nullable MountWorker regionWorker;
     private final Map<Long, Visits> visits = new ConcurrentHashMap<>();
 
     public BlobCollector(TxnRunner runner, Ports ports, Attempts attempts, LedMounts led, Horizons horizons,
-            UploadLeases uploads, BackupHolds holds) {
+            UploadLeases uploads, BackupHolds holds, SymlinkTargets symlinks) {
         this.runner = runner;
         this.ports = ports;
         this.attempts = attempts;
         this.horizons = horizons;
         this.uploads = uploads;
         this.holds = holds;
+        this.symlinks = symlinks;
         this.worker = led.worker("blob-collector", this::pass, Topic.FIRST_UPLOAD);
         RegionCalls regions = runner.regionCalls();
         this.regionWorker = regions == null
@@ -119,6 +121,9 @@ public final class BlobCollector {
         BooleanSupplier shouldStop = () -> worker.shouldStop(registered);
         for (long anchor : anchors) {
             repeat(shouldStop, txn -> uploads.expire(txn, mount, anchor));
+        }
+        if (!due.isEmpty()) {
+            findTargets(shouldStop, registered);
         }
         for (long anchor : due) {
             repeat(shouldStop, txn -> batch(txn, registered).subtract(anchor));
@@ -199,16 +204,31 @@ public final class BlobCollector {
                         ? current
                         : horizons.advance(txn, mount, retained, holds.pinnedVersions(txn, registered));
             });
+            findTargets(worker::isClosed, registered);
             repeat(worker::isClosed, txn -> batch(txn, registered).subtract(anchor));
         }
         return true;
+    }
+
+    /** Walks the new trees that the horizon has passed, so that no transaction has to wait for that. */
+    private void findTargets(BooleanSupplier shouldStop, Mounts.Registered registered) {
+        HorizonRecord kept = horizons.find(runner.latest(), registered.mount()).orElseThrow();
+        for (long version : kept.linked().headSet(kept.horizon())) {
+            if (!shouldStop.getAsBoolean() && symlinks.heldBy(registered, kept, version) == null) {
+                repeat(shouldStop, txn -> {
+                    Horizons.forgetSymlinks(txn, registered.mount(), version);
+                    return false;
+                });
+                ports.scheduler().makeWay();
+            }
+        }
     }
 
     private DropBatch batch(Txn txn, Mounts.Registered registered) {
         long mount = registered.mount();
         HorizonRecord kept = horizons.find(txn, mount).orElseThrow();
         return new DropBatch(txn, mount, kept, holds.ranges(txn),
-                new BlobHolders(runner, txn, registered, kept));
+                new BlobHolders(runner, txn, registered, kept, symlinks));
     }
 
     /** Commits {@code step} until it returns false. */

@@ -10,18 +10,21 @@ import io.nokv.fsmeta.record.blob.PinRange;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
  * The {@link BlobHoldersRecord}s that one transaction of the collector reads and writes. Used once.
  *
- * <p>A fixed snapshot does not walk its tree. Every reference that it needs is dropped by the same file at some later version. The collector checks at
+ * <p>Creating a snapshot does not walk its tree. Every reference that it needs is dropped by the same file at some later version. The collector checks at
  * that drop whether the file was in the tree, and records the result beside the blob until its last reference is dropped too.
  */
 final class BlobHolders {
@@ -34,12 +37,16 @@ final class BlobHolders {
     private final TxnRunner runner;
     private final Txn txn;
     private final Mounts.Registered mount;
+    private final HorizonRecord kept;
+    private final SymlinkTargets symlinks;
     private final TreeIndex index;
     private Map<BlobId, BlobHoldersRecord> stored = Map.of();
     private final Map<BlobId, Long> sizes = new HashMap<>();
     private final Map<BlobId, List<PinRange>> trees = new HashMap<>();
 
-    BlobHolders(TxnRunner runner, Txn txn, Mounts.Registered mount, HorizonRecord kept) {
+    BlobHolders(TxnRunner runner, Txn txn, Mounts.Registered mount, HorizonRecord kept, SymlinkTargets symlinks) {
+        this.kept = kept;
+        this.symlinks = symlinks;
         this.runner = runner;
         this.txn = txn;
         this.mount = mount;
@@ -65,6 +72,7 @@ final class BlobHolders {
             trees.put(blob, record.trees());
         });
         HolderSearch search = new HolderSearch(runner, mount, index, this::addTrees);
+        Map<Long, LongPredicate> targets = new HashMap<>();
         for (Dropped drop : drops) {
             sizes.merge(drop.blob, drop.size, Math::max);
             BlobRecord blob = blobs.get(drop.blob);
@@ -72,9 +80,28 @@ final class BlobHolders {
                 addTrees(drop.blob, List.of(new PinRange(PinRange.ANY_ROOT, blob.firstUse(), drop.version - 1)));
             } else if (blob != null) {
                 search.add(new HolderSearch.Reference(drop.inode, drop.blob, blob.firstUse()), drop.version);
+                addLinkingTrees(drop, blob.firstUse(), targets);
             }
         }
         search.run();
+    }
+
+    /**
+     * Adds the trees whose symlinks reached the file while the blob was in use.
+     *
+     * @param targets the tests of the linked versions that this transaction has needed so far
+     */
+    private void addLinkingTrees(Dropped drop, long firstUse, Map<Long, LongPredicate> targets) {
+        List<PinRange> linking = new ArrayList<>();
+        for (long version : kept.linked().subSet(firstUse, Math.max(firstUse, drop.version))) {
+            if (targets.computeIfAbsent(version,
+                    _ -> Objects.requireNonNullElse(symlinks.heldBy(mount, kept, version), _ -> false)).test(drop.inode)) {
+                linking.add(new PinRange(PinRange.ANY_ROOT, version, version));
+            }
+        }
+        if (!linking.isEmpty()) {
+            addTrees(drop.blob, linking);
+        }
     }
 
     private void addTrees(BlobId blob, List<PinRange> ranges) {

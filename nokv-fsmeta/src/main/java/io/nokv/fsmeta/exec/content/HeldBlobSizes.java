@@ -46,7 +46,7 @@ public final class HeldBlobSizes {
         View first = runner.latest();
         // Each value says whether the holder pins only its own tree.
         Map<RowKey.Snapshot, Boolean> snapshots = new LinkedHashMap<>();
-        SettingsRows.snapshots(first, mount).forEach((key, record) -> snapshots.put(key, record.fixed() != null));
+        SettingsRows.snapshots(first, mount).forEach((key, record) -> snapshots.put(key, record.holdsOnlyItsTree()));
         drafts.forEach(
                 draft -> snapshots.putIfAbsent(new RowKey.Snapshot(mount, draft.inode(), draft.baseVersion()), true));
         HorizonRecord kept = horizons.find(first, mount).orElse(HorizonRecord.FIRST);

@@ -41,11 +41,13 @@ import org.jspecify.annotations.Nullable;
 public final class Horizons {
     private static final long MAX_DIRECTORY_CACHE_BYTES = 4 << 20;
     private static final long DIRECTORY_KEY_BYTES = 48;
+    /** The row of a {@linkplain HorizonRecord#linked linked} version has this number plus the version. It is above all pins. */
+    private static final long FIRST_LINKED = 1L << 62;
 
     private record TreeDirectory(long mount, long version, long root, long directory) {}
 
     /** The pin rows of a mount. */
-    private record Pins(List<Long> versions, NavigableMap<Long, Long> trees) {}
+    private record Pins(List<Long> versions, NavigableMap<Long, Long> trees, NavigableSet<Long> linked) {}
 
     private final TxnRunner runner;
     /** Whether a directory is in a pinned tree. That never changes. */
@@ -64,21 +66,24 @@ public final class Horizons {
             Pins pins = pinCaches.computeIfAbsent(mount, _ -> new TopicCache<>(runner, Topic.HORIZON_PINS.of(mount)))
                     .get(view.version(), () -> readPins(view, mount));
             return new HorizonRecord(head.horizon(), head.pinned().isEmpty() ? pins.versions : head.pinned(),
-                    pins.trees);
+                    pins.trees, pins.linked);
         });
     }
 
     private static Pins readPins(View view, long mount) {
         List<Long> versions = new ArrayList<>();
         NavigableMap<Long, Long> trees = new TreeMap<>();
+        NavigableSet<Long> linked = new TreeSet<>();
         pinRows(mount).read(view).forEach((pin, root) -> {
-            if (HorizonRecord.isTreePin(pin)) {
+            if (pin >= FIRST_LINKED) {
+                linked.add(pin - FIRST_LINKED);
+            } else if (HorizonRecord.isTreePin(pin)) {
                 trees.put(HorizonRecord.versionOf(pin), root);
             } else {
                 versions.add(pin);
             }
         });
-        return new Pins(List.copyOf(versions), Collections.unmodifiableNavigableMap(trees));
+        return new Pins(List.copyOf(versions), Collections.unmodifiableNavigableMap(trees), Collections.unmodifiableNavigableSet(linked));
     }
 
     private static VersionRows pinRows(long mount) {
@@ -156,8 +161,8 @@ public final class Horizons {
         } else if (!tree(reads.mount, reads.mountName, version, root).contains(inode)) {
             throw new NamespaceException(Reason.VERSION_TOO_OLD, "cannot read file contents at or below inode " + inode
                     + " of mount " + reads.mountName + " at version " + version
-                    + ": their blobs may have been released, because the fixed snapshot of that version holds only"
-                    + " the blobs below its own directory; use a snapshot that contains the inode");
+                    + ": their blobs may have been released, because the snapshot of that version does not hold"
+                    + " the whole mount, and the inode is outside its directory; use a snapshot that contains the inode");
         }
     }
 
@@ -230,6 +235,24 @@ public final class Horizons {
         }
     }
 
+    /** Works like {@link #pinTree} at the transaction's version, and also pins the blobs that the tree's symlinks reach. */
+    public void pinTreeAndTargets(Txn txn, NamespaceReads reads, long root) {
+        long version = txn.version();
+        pinTree(txn, reads, version, root);
+        VersionRows rows = pinRows(reads.mount);
+        if (rows.contains(txn, HorizonRecord.treePin(version))) {
+            rows.write(txn, Map.of(), Map.of(FIRST_LINKED + version, 0L));
+            Topic.HORIZON_PINS.announce(txn, reads.mount);
+        }
+    }
+
+    /** Records that no symlink leads out of the tree of a linked version, so that it is never walked again. */
+    static void forgetSymlinks(Txn txn, long mount, long version) {
+        freeze(txn, mount);
+        pinRows(mount).write(txn, Map.of(FIRST_LINKED + version, 0L), Map.of());
+        Topic.HORIZON_PINS.announce(txn, mount);
+    }
+
     /** Orders a transaction as {@link #pin(Txn, NamespaceReads, long)} does, for a pin that keeps whichever blobs its version still has. */
     public static void pinRemaining(Txn txn, long mount) {
         freeze(txn, mount);
@@ -268,22 +291,25 @@ public final class Horizons {
                 whole.add(version);
             }
         });
-        HorizonRecord after = new HorizonRecord(horizon, List.copyOf(whole), trees);
+        NavigableSet<Long> linked = new TreeSet<>(before.linked());
+        linked.retainAll(trees.keySet());
+        HorizonRecord after = new HorizonRecord(horizon, List.copyOf(whole), trees, linked);
         if (!after.equals(before)) {
             txn.put(ContentKeys.horizon(mount), new HorizonRecord(horizon, List.of()).encode());
             Topic.HORIZON.announce(txn, mount);
             if (!(stored.equals(after.pinned()) && trees.equals(before.trees()))) {
-                pinRows(mount).write(txn, asRows(stored, before.trees()), asRows(after.pinned(), trees));
+                pinRows(mount).write(txn, asRows(stored, before), asRows(after.pinned(), after));
                 Topic.HORIZON_PINS.announce(txn, mount);
             }
         }
         return after;
     }
 
-    private static Map<Long, Long> asRows(List<Long> versions, Map<Long, Long> trees) {
+    private static Map<Long, Long> asRows(List<Long> versions, HorizonRecord record) {
         Map<Long, Long> rows = new TreeMap<>();
         versions.forEach(version -> rows.put(version, 0L));
-        trees.forEach((version, root) -> rows.put(HorizonRecord.treePin(version), root));
+        record.trees().forEach((version, root) -> rows.put(HorizonRecord.treePin(version), root));
+        record.linked().forEach(version -> rows.put(FIRST_LINKED + version, 0L));
         return rows;
     }
 }

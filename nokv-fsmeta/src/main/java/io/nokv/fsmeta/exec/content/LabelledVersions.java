@@ -1,14 +1,7 @@
 package io.nokv.fsmeta.exec.content;
 
 import io.nokv.base.memory.BoundedCache;
-import io.nokv.fsmeta.api.CallContext;
-import io.nokv.fsmeta.api.Entry;
-import io.nokv.fsmeta.api.EntryPath;
-import io.nokv.fsmeta.api.FileType;
-import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
-import io.nokv.fsmeta.api.NamespaceView.TreeEntry;
-import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.SettingsRows;
@@ -17,17 +10,12 @@ import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.history.SnapshotRecord;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.LongPredicate;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** The versions that only fixed snapshots keep, and the inodes that belong to these snapshots. Thread-safe. */
@@ -46,12 +34,14 @@ public final class LabelledVersions {
 
     private final TxnRunner runner;
     private final Horizons horizons;
+    private final SymlinkTargets symlinks;
     /** The sorted inodes outside each snapshot to which its symlinks lead. */
     private final BoundedCache<RowKey.Snapshot, long[]> targets = new BoundedCache<>(MAX_TARGET_CACHE_BYTES,
             (_, inodes) -> Math.min(MAX_TARGET_CACHE_BYTES / 2, (long) Long.BYTES * inodes.length));
     private volatile Index index = new Index(0, Map.of(), Map.of(), List.of());
 
-    public LabelledVersions(TxnRunner runner, Horizons horizons) {
+    public LabelledVersions(TxnRunner runner, Horizons horizons, SymlinkTargets symlinks) {
+        this.symlinks = symlinks;
         this.runner = runner;
         this.horizons = horizons;
     }
@@ -77,7 +67,7 @@ public final class LabelledVersions {
             PinnedTree tree = horizons.tree(mount, mountName, version, snapshot.root());
             isLabelled = isLabelled.or(tree::contains);
             if (followSymlinks) {
-                long[] linked = targets.get(snapshot, _ -> findTargets(view, mountName, snapshot.root(), tree));
+                long[] linked = targets.get(snapshot, _ -> symlinks.find(mount, mountName, version, snapshot.root(), Integer.MAX_VALUE).orElseThrow());
                 isLabelled = isLabelled.or(inode -> Arrays.binarySearch(linked, inode) >= 0);
             }
         }
@@ -110,47 +100,5 @@ public final class LabelledVersions {
         byte[] key = Keys.snapshot(at.mount(), at.root(), at.version());
         byte[] row = runner.latest().get(key);
         return row != null && NamespaceReads.decoded(key, row, SnapshotRecord::decode).keepsHistory();
-    }
-
-    /** Returns the inodes outside a tree to which its symlinks lead, with everything below them. The result is the same for all users. */
-    private static long[] findTargets(NamespaceView view, String mount, long root, PinnedTree tree) {
-        return CallContext.of(null).call(() -> {
-            LongStream.Builder found = LongStream.builder();
-            Set<Long> walked = new HashSet<>(Set.of(root));
-            Deque<Long> pending = new ArrayDeque<>(walked);
-            while (!pending.isEmpty()) {
-                long directory = pending.pop();
-                try (Rows<TreeEntry> entries = view.walk(mount, directory, 0)) {
-                    for (TreeEntry next = entries.next(); next != null; next = entries.next()) {
-                        Entry entry = next.entry();
-                        Entry target = entry.attributes().type() == FileType.SYMLINK
-                                ? follow(view, mount, entry)
-                                : null;
-                        if (directory != root) {
-                            found.add(entry.inode());
-                        }
-                        if (target != null && !tree.contains(target.inode())) {
-                            found.add(target.inode());
-                            if (target.attributes().isDirectory() && walked.add(target.inode())) {
-                                pending.push(target.inode());
-                            }
-                        }
-                    }
-                }
-            }
-            return found.build().sorted().toArray();
-        });
-    }
-
-    private static @Nullable Entry follow(NamespaceView view, String mount, Entry link) {
-        try {
-            return view.lookupPath(mount,
-                    EntryPath.below(link.parent(), link.name().bytes()).with(EntryPath.Symlinks.ALL), (_, _) -> true);
-        } catch (NamespaceException e) {
-            return switch (e.reason()) {
-                case NOT_FOUND, NOT_A_DIRECTORY, TOO_MANY_SYMLINKS, NAME_TOO_LONG, PATH_TOO_LONG -> null;
-                default -> throw e;
-            };
-        }
     }
 }

@@ -5,7 +5,7 @@ import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.Inodes;
 import java.util.function.LongPredicate;
 
-/** A directory tree at the version of a fixed snapshot, or of another pin that needs only the blobs below one directory. Thread-safe. */
+/** A directory tree at the version of a snapshot, or of another pin that needs only the blobs below one directory. Thread-safe. */
 final class PinnedTree {
     private final NamespaceReads reads;
     private final LongPredicate isInside;

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.snapshot;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Actor;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.EntryPath;
@@ -56,10 +57,12 @@ public final class Snapshots {
     private final Attempts attempts;
     private final Mounts mounts;
     private final JournaledMounts journaled;
+    private final Horizons horizons;
     public final FixedLabels labels;
 
     public Snapshots(TxnRunner runner, ExpiryClock expiry, Attempts attempts, Mounts mounts, LedMounts led,
-            DirectoryCache directories, JournaledMounts journaled) {
+            DirectoryCache directories, JournaledMounts journaled, Horizons horizons) {
+        this.horizons = horizons;
         this.journaled = journaled;
         this.runner = runner;
         this.expiry = expiry;
@@ -126,10 +129,16 @@ public final class Snapshots {
             }
             txn.addsData();
             long version = txn.version();
-            Horizons.pin(txn, reads, version);
             long now = expiry.startMillis(txn);
             SnapshotRecord record = new SnapshotRecord(label, now, owner, ttlMillis == 0 ? 0 : now + ttlMillis)
                     .withHistory(SettingsRows.snapshotsKeepHistory(txn));
+            // A snapshot of the root includes the trash, and needs no search for symlinks.
+            if (record.keepsHistory() || root == Namespace.ROOT_INODE || !runner.isActive(FormatFeature.SNAPSHOTS_OF_TREES)) {
+                Horizons.pin(txn, reads, version);
+            } else {
+                record = record.withOnlyItsTree();
+                horizons.pinTreeAndTargets(txn, reads, root);
+            }
             SnapshotInfo published = info(name, root, version, record);
             if (ttlMillis != 0) {
                 Topic.EXPIRING_SNAPSHOTS.announce(txn, reads.mount);
@@ -151,7 +160,7 @@ public final class Snapshots {
     }
 
     /** See {@link io.nokv.fsmeta.api.Namespace#createFixedSnapshot}. It reads the mount's snapshots and the directory's ancestors, but not its tree. */
-    public SnapshotInfo publishFixed(Horizons horizons, String name, long root, String label, String message,
+    public SnapshotInfo publishFixed(String name, long root, String label, String message,
             String author, boolean keepExisting) {
         requireFixedTexts(label, message, author);
         runner.awaitDurable();
@@ -330,8 +339,6 @@ public final class Snapshots {
 
     /** Returns the pins with which the snapshots of a mount hold their blobs. */
     public static LongStream versions(View view, long mount) {
-        return SettingsRows.snapshots(view, mount).entrySet().stream().mapToLong(one -> one.getValue().fixed() == null
-                ? one.getKey().version()
-                : HorizonRecord.treePin(one.getKey().version()));
+        return SettingsRows.snapshots(view, mount).entrySet().stream().mapToLong(one -> one.getValue().holdsOnlyItsTree() ? HorizonRecord.treePin(one.getKey().version()) : one.getKey().version());
     }
 }

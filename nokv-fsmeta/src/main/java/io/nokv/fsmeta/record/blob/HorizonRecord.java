@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 
 /**
  * The versions of a mount whose blobs are kept: all from {@code horizon} on, and the pinned ones below it. A mount has this row from its first upload on.
@@ -15,8 +16,9 @@ import java.util.NavigableMap;
  * @param pinned ascending. From format 4 on, they are stored as rows of their own
  * @param trees the versions of which only the blobs below one directory are needed, with that directory or {@link #WHOLE_MOUNT}. They are stored as
  *        rows of their own, and can also be at or above the horizon
+ * @param linked the versions among {@code trees} that also need the blobs which the tree's symlinks reach. They are stored as rows of their own
  */
-public record HorizonRecord(long horizon, List<Long> pinned, NavigableMap<Long, Long> trees) {
+public record HorizonRecord(long horizon, List<Long> pinned, NavigableMap<Long, Long> trees, NavigableSet<Long> linked) {
     /** The directory of a version at which several unrelated trees are pinned. Such a version is pinned as a whole. */
     public static final long WHOLE_MOUNT = 0;
     /** Above all versions. */
@@ -24,7 +26,7 @@ public record HorizonRecord(long horizon, List<Long> pinned, NavigableMap<Long, 
     public static final HorizonRecord FIRST = new HorizonRecord(0, List.of());
 
     public HorizonRecord(long horizon, List<Long> pinned) {
-        this(horizon, pinned, Collections.emptyNavigableMap());
+        this(horizon, pinned, Collections.emptyNavigableMap(), Collections.emptyNavigableSet());
     }
 
     /** Returns the <i>pin</i> that stands for one tree at a version. The pin of all blobs of a version is the version itself. */

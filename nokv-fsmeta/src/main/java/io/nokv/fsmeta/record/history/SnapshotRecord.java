@@ -26,15 +26,19 @@ import org.jspecify.annotations.Nullable;
  * @param keepsHistory whether all later versions stay readable too, as they do for every snapshot of format 3 or earlier
  * @param fixed null unless the snapshot is fixed
  * @param storesParents whether the row has the parents of {@code fixed}. Otherwise only its message can name them
+ * @param holdsOnlyItsTree false if the snapshot holds the blobs of the whole mount, as every ordinary snapshot of format 9 or earlier does
  */
 public record SnapshotRecord(String label, long createdAtMillis, long owner, long expiresAtMillis,
-        boolean hasLegacyRights, boolean keepsHistory, SnapshotInfo.@Nullable Fixed fixed, boolean storesParents) {
+        boolean hasLegacyRights, boolean keepsHistory, SnapshotInfo.@Nullable Fixed fixed, boolean storesParents, boolean holdsOnlyItsTree) {
     /** The version that appends the expiry to the owner. */
     private static final int EXPIRING = 3;
     /** The version that has the same fields and says {@code hasLegacyRights}. Release 0.3.0 reads it as {@link #EXPIRING}. */
     private static final int LEGACY_RIGHTS = 4;
-    /** The version of a snapshot that keeps only its own version. It appends {@code hasLegacyRights}. */
+    /** The version of a snapshot that keeps only its own version. It appends a byte of flags. */
     private static final int EXACT = 5;
+    private static final int LEGACY_RIGHTS_FLAG = 1;
+    /** Only from format 10 on. */
+    private static final int TREE_FLAG = 2;
     /** The version of a fixed snapshot. It appends the path, the message and the author. */
     private static final int FIXED = 6;
     /** The version of a fixed snapshot that appends its parents. */
@@ -44,7 +48,7 @@ public record SnapshotRecord(String label, long createdAtMillis, long owner, lon
 
     public SnapshotRecord(String label, long createdAtMillis, long owner, long expiresAtMillis, boolean hasLegacyRights,
             boolean keepsHistory, SnapshotInfo.@Nullable Fixed fixed) {
-        this(label, createdAtMillis, owner, expiresAtMillis, hasLegacyRights, keepsHistory, fixed, false);
+        this(label, createdAtMillis, owner, expiresAtMillis, hasLegacyRights, keepsHistory, fixed, false, fixed != null);
     }
 
     public SnapshotRecord(String label, long createdAtMillis, long owner, long expiresAtMillis) {
@@ -60,20 +64,23 @@ public record SnapshotRecord(String label, long createdAtMillis, long owner, lon
     }
 
     public SnapshotRecord withLegacyRights() {
-        return new SnapshotRecord(label, createdAtMillis, owner, expiresAtMillis, true, keepsHistory, fixed,
-                storesParents);
+        return new SnapshotRecord(label, createdAtMillis, owner, expiresAtMillis, true, keepsHistory, fixed, storesParents, holdsOnlyItsTree);
     }
 
     public SnapshotRecord withHistory(boolean keeps) {
-        return new SnapshotRecord(label, createdAtMillis, owner, expiresAtMillis, hasLegacyRights, keeps, fixed,
-                storesParents);
+        return new SnapshotRecord(label, createdAtMillis, owner, expiresAtMillis, hasLegacyRights, keeps, fixed, storesParents, holdsOnlyItsTree);
+    }
+
+    /** Returns a snapshot that keeps neither history nor the blobs of the whole mount. */
+    public SnapshotRecord withOnlyItsTree() {
+        return new SnapshotRecord(label, createdAtMillis, owner, expiresAtMillis, hasLegacyRights, false, fixed, storesParents, true);
     }
 
     /** Returns a fixed snapshot whose row stores its parents. */
     public SnapshotRecord withParents(List<Long> parents) {
         SnapshotInfo.Fixed old = Objects.requireNonNull(fixed);
         return new SnapshotRecord(label, createdAtMillis, owner, expiresAtMillis, hasLegacyRights, keepsHistory,
-                new SnapshotInfo.Fixed(old.path(), old.message(), old.author(), parents), true);
+                new SnapshotInfo.Fixed(old.path(), old.message(), old.author(), parents), true, true);
     }
 
     public byte[] encode() {
@@ -95,7 +102,8 @@ public record SnapshotRecord(String label, long createdAtMillis, long owner, lon
             int version = hasLegacyRights ? LEGACY_RIGHTS : EXPIRING;
             ByteWriter out = ValueHeader.write(RowKind.SNAPSHOT, keepsHistory ? version : EXACT).varint(createdAtMillis)
                     .bytes(label.getBytes(StandardCharsets.UTF_8)).u64(owner).varint(expiresAtMillis);
-            return (keepsHistory ? out : out.u8(hasLegacyRights ? 1 : 0)).toBytes();
+            int flags = (hasLegacyRights ? LEGACY_RIGHTS_FLAG : 0) | (holdsOnlyItsTree ? TREE_FLAG : 0);
+            return (keepsHistory ? out : out.u8(flags)).toBytes();
         }
         return OwnerField.finish(OwnerField.begin(RowKind.SNAPSHOT, owner).varint(createdAtMillis)
                 .bytes(label.getBytes(StandardCharsets.UTF_8)), owner);
@@ -109,9 +117,15 @@ public record SnapshotRecord(String label, long createdAtMillis, long owner, lon
         if (version < EXPIRING) {
             return new SnapshotRecord(label, created, OwnerField.read(in, version));
         }
-        SnapshotRecord record = new SnapshotRecord(label, created, in.u64(), in.varint(),
-                version < EXACT ? version == LEGACY_RIGHTS : in.u8() != 0, version < EXACT,
+        long owner = in.u64();
+        long expires = in.varint();
+        int flags = version < EXACT ? 0 : in.u8();
+        SnapshotRecord record = new SnapshotRecord(label, created, owner, expires,
+                version == LEGACY_RIGHTS || (flags & LEGACY_RIGHTS_FLAG) != 0, version < EXACT,
                 version < FIXED ? null : readFixed(in));
+        if ((flags & TREE_FLAG) != 0) {
+            record = record.withOnlyItsTree();
+        }
         if (version >= WITH_PARENTS) {
             record = record.withParents(Stream.generate(in::varint).limit(in.varint(in.remaining())).toList());
         }
