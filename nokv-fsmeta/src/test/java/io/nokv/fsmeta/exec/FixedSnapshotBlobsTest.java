@@ -70,14 +70,14 @@ class FixedSnapshotBlobsTest {
                     Content.ofExtents(TERABYTE, List.of(new Extent(0, TERABYTE, large, 0))));
             Content content = t.read(inside);
             long v1 = fix(t, home, "v1");
-            long plain = t.fs.namespace().snapshotSubtree(MOUNT, home, "plain").readVersion();
+            long plain = t.fs.namespace().snapshotSubtree(MOUNT, ROOT, "plain").readVersion();
             assertEquals(TERABYTE, t.read(outside, v1).size(), "other bytes are readable within the retention period");
             t.fs.unlink(scratch, "checkpoint");
             t.fs.unlink(home, "f");
             assertEquals(NONE, t.expire());
             assertEquals(List.of(10L, TERABYTE + 10), List.of(held(t, v1), held(t, plain)));
 
-            t.fs.namespace().retireSnapshot(MOUNT, home, plain);
+            t.fs.namespace().retireSnapshot(MOUNT, ROOT, plain);
             t.fs.reopen();
             assertEquals(Set.of(large), t.drain());
             assertEquals(content, t.read(inside, v1));

@@ -12,8 +12,11 @@ import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Extent;
+import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotRetention;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
@@ -33,14 +36,15 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random writes, shared extents, hard links, moves and snapshots. After each collection, the released blobs must be exactly those that neither a file
- * nor the tree of a fixed snapshot refers to, and each snapshot must report the bytes that it holds.
+ * Random writes, shared extents, links, moves and snapshots. After each collection, the released blobs must be exactly those that neither a file
+ * nor the tree of a snapshot refers to, and each snapshot must report the bytes that it holds. The target of an ordinary snapshot's symlink may also
+ * hold a shared blob that it got only later.
  */
 class FixedSnapshotModelTest {
     private static final int STEPS = 150;
     private static final long BLOB_BYTES = 100;
 
-    private record Fixed(long root, long version, Set<BlobId> blobs) {}
+    private record Snapshot(long root, long version, Set<BlobId> blobs, Set<BlobId> linkedBlobs, boolean hasOutsideTargets) {}
 
     private static LongStream seeds() {
         long first = RunSeed.get();
@@ -84,7 +88,7 @@ class FixedSnapshotModelTest {
         private final Random random;
         private final boolean checksSizes;
         private final List<Long> directories = new ArrayList<>(List.of(ROOT));
-        private final List<Fixed> snapshots = new ArrayList<>();
+        private final List<Snapshot> snapshots = new ArrayList<>();
         private final Set<BlobId> stored = new TreeSet<>();
         private final int maxSnapshots;
         private int names;
@@ -116,9 +120,45 @@ class FixedSnapshotModelTest {
         private List<Entry> files(long directory, long version) {
             List<Entry> files = new ArrayList<>();
             for (Entry entry : fs.namespace().readDirPlus(MOUNT, directory, null, 1_000, version).entries()) {
-                files.addAll(entry.attributes().isDirectory() ? files(entry.inode(), version) : List.of(entry));
+                if (entry.attributes().type() != FileType.SYMLINK) {
+                    files.addAll(entry.attributes().isDirectory() ? files(entry.inode(), version) : List.of(entry));
+                }
             }
             return files;
+        }
+
+        /** Returns the files that a walk which follows symlinks finds. */
+        private List<Entry> reached(Entry entry, Set<Long> visited) {
+            if (!visited.add(entry.inode())) {
+                return List.of();
+            } else if (entry.attributes().isDirectory()) {
+                return fs.namespace().readDirPlus(MOUNT, entry.inode(), null, 1_000, 0).entries().stream()
+                        .flatMap(child -> reached(child, visited).stream()).toList();
+            } else if (entry.attributes().type() != FileType.SYMLINK) {
+                return List.of(entry);
+            }
+            try {
+                return reached(fs.namespace().lookupPath(MOUNT, entry.attributes().target(), true, 0), visited);
+            } catch (NamespaceException e) {
+                assertEquals(Reason.NOT_FOUND, e.reason());
+                return List.of();
+            }
+        }
+
+        private String path(Entry entry) {
+            return entry.inode() == ROOT
+                    ? ""
+                    : path(fs.namespace().lookupInode(MOUNT, entry.parent(), 0)) + "/" + entry.name();
+        }
+
+        private void snapshot(long root, String label, boolean isFixed) {
+            long version = (isFixed
+                    ? fs.namespace().createFixedSnapshot(MOUNT, root, label, "", "", false)
+                    : fs.namespace().snapshotSubtree(MOUNT, root, label)).readVersion();
+            List<Entry> reached = isFixed ? List.of() : reached(fs.namespace().lookupInode(MOUNT, root, 0), new TreeSet<>());
+            snapshots.add(new Snapshot(root, version, blobs(root, version),
+                    reached.stream().flatMap(file -> extents(file, 0).stream()).map(Extent::blob).collect(Collectors.toSet()),
+                    !files(root, 0).stream().map(Entry::inode).toList().containsAll(reached.stream().map(Entry::inode).toList())));
         }
 
         private List<Extent> extents(Entry file, long version) {
@@ -144,7 +184,7 @@ class FixedSnapshotModelTest {
 
         private void step() {
             List<Entry> files = files(ROOT, 0);
-            int dice = files.isEmpty() ? 0 : random.nextInt(14);
+            int dice = files.isEmpty() ? 0 : random.nextInt(15);
             Entry file = files.isEmpty() ? null : any(files);
             String name = "n" + names++;
             switch (dice) {
@@ -162,20 +202,20 @@ class FixedSnapshotModelTest {
                     var _ = refusal(() -> fs.rename(moved.parent(), moved.name().toString(), any(directories), name));
                 }
                 case 10, 11 -> {
-                    long root = any(directories);
-                    long version = fs.namespace().createFixedSnapshot(MOUNT, root, name, "", "", false).readVersion();
-                    snapshots.add(new Fixed(root, version, blobs(root, version)));
+                    snapshot(any(directories), name, dice == 10);
                     if (snapshots.size() > maxSnapshots) {
                         retire();
                     }
                 }
                 case 12 -> fs.reopen();
+                case 13 -> fs.symlink(any(directories), name,
+                        "/" + path(random.nextInt(3) > 0 ? file : fs.namespace().lookupInode(MOUNT, any(directories), 0)));
                 default -> collect();
             }
         }
 
         private void retire() {
-            Fixed snapshot = snapshots.remove(random.nextInt(snapshots.size()));
+            Snapshot snapshot = snapshots.remove(random.nextInt(snapshots.size()));
             fs.namespace().retireSnapshot(MOUNT, snapshot.root, snapshot.version, true);
         }
 
@@ -190,15 +230,17 @@ class FixedSnapshotModelTest {
             Set<BlobId> live = blobs(ROOT, 0);
             Set<BlobId> needed = new TreeSet<>(live);
             snapshots.forEach(snapshot -> needed.addAll(snapshot.blobs));
+            snapshots.forEach(snapshot -> needed.addAll(snapshot.linkedBlobs));
             assertTrue(stored.containsAll(needed), "a needed blob was released");
-            assertEquals(needed, stored, "an unneeded blob is kept");
+            if (snapshots.stream().noneMatch(Snapshot::hasOutsideTargets)) {
+ assertEquals(needed, stored, "an unneeded blob is kept");
+}
             List<SnapshotRetention.Space> spaces = fs.namespace().retention().measureBlobs(MOUNT);
-            for (Fixed snapshot : snapshots) {
+            for (Snapshot snapshot : snapshots) {
                 assertEquals(snapshot.blobs, blobs(snapshot.root, snapshot.version));
                 long bytes = BLOB_BYTES * snapshot.blobs.stream().filter(blob -> !live.contains(blob)).count();
                 assertTrue(
-                        !checksSizes
-                                || spaces.contains(new SnapshotRetention.Space(snapshot.root, snapshot.version, bytes)),
+                        !checksSizes || snapshot.hasOutsideTargets || spaces.contains(new SnapshotRetention.Space(snapshot.root, snapshot.version, bytes)),
                         () -> snapshot + " holds " + bytes + " bytes: " + spaces);
             }
         }

@@ -151,7 +151,7 @@ class LabelledContentsTest {
         long plain = admin.snapshotSubtree(MOUNT, photos, "plain").readVersion();
         t.fs.unlink(inbox, "f");
         t.expire();
-        assertTrue(reads(file, plain), "an ordinary snapshot keeps the whole mount");
+        assertTrue(reads(file, plain), "an ordinary snapshot covers the whole mount");
         admin.retireSnapshot(MOUNT, photos, plain);
         assertTrue(reads(file, v1));
         admin.retireSnapshot(MOUNT, inbox, before, true);
@@ -186,6 +186,10 @@ class LabelledContentsTest {
 
         boolean covers(ModelFile file) {
             return directory == 0 || directory == file.directory;
+        }
+
+        boolean holds(ModelFile file) {
+            return info.rootInode() == file.directory;
         }
     }
 
@@ -254,7 +258,11 @@ class LabelledContentsTest {
                 // Outside the snapshot's tree, the collector can release the blob of the file, or that of another
                 // file in the listing of its directory.
                 assertEquals(Reason.VERSION_TOO_OLD, e.reason());
-                assertFalse(snapshot.covers(file), e.getMessage());
+                assertFalse(snapshot.holds(file), e.getMessage());
+                if (!hasBytes.test(current.get(inode)) && all.stream()
+                        .noneMatch(one -> hasBytes.test(one.files.get(inode)) && one.holds(one.files.get(inode)))) {
+                    return;
+                }
             }
             assertEquals(expected, actual, () -> file + " at " + snapshot);
             outcomes.add(actual);
