@@ -3,6 +3,7 @@ package io.nokv.fsmeta.api;
 import io.nokv.base.scram.SaslPrep;
 import io.nokv.base.scram.ScramKeys;
 import java.security.MessageDigest;
+import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Objects;
@@ -41,6 +42,13 @@ public final class ScramVerifier {
     /** Of a password; takes milliseconds. {@code salt} is random and used once. */
     public static ScramVerifier of(String password, byte[] salt) {
         return of(SaslPrep.prepare(password), salt.clone(), ITERATIONS);
+    }
+
+    /** Returns the verifier of a password, with a new random salt. */
+    public static ScramVerifier of(String password) {
+        byte[] salt = new byte[SALT_BYTES];
+        new SecureRandom().nextBytes(salt);
+        return of(password, salt);
     }
 
     /** One that no password matches, though checking one takes as long as ever. */

@@ -9,7 +9,6 @@ import io.nokv.fsmeta.api.Users;
 import io.nokv.server.config.NokvConfig;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 
 /** Makes the first administrator of a database, for servers that nobody may reach without one. */
 public final class FirstUser {
@@ -27,10 +26,8 @@ public final class FirstUser {
             return;
         }
         try {
-            byte[] salt = new byte[ScramVerifier.SALT_BYTES];
-            new SecureRandom().nextBytes(salt);
             users.create(NAME,
-                    passwordFile.isEmpty() ? null : ScramVerifier.of(PasswordFile.read(Path.of(passwordFile)), salt),
+                    passwordFile.isEmpty() ? null : ScramVerifier.of(PasswordFile.read(Path.of(passwordFile))),
                     true);
         } catch (NamespaceException e) {
             // Another server of the same database may have made it first.

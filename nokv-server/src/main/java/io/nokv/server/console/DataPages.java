@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ScramVerifier;
 import io.nokv.fsmeta.grpc.BlobService;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.http.PageRequest;
@@ -31,9 +32,10 @@ import org.jspecify.annotations.Nullable;
 final class DataPages {
     static final Set<String> READS = Set.of("mounts", "browse", "entry", "diff", "trash", "sessions", "backups",
             "versions", "snapshots", "consumers", "sizes", "content");
-    static final Set<String> POSTS = Set.of("sql", "interrupt", "restore");
+    static final Set<String> POSTS = Set.of("sql", "interrupt", "restore", "password");
 
     private static final int MAX_SQL_BYTES = 1 << 20;
+    private static final int MAX_PASSWORD_BYTES = 1 << 16;
 
     /** The names of the consumers whose changes the user may requeue. */
     record UsableConsumers(String mount, List<String> mounts, List<String> usable) {}
@@ -55,10 +57,21 @@ final class DataPages {
         if (name.equals("interrupt")) {
             return Map.of("cancelled", runs.cancel(key));
         }
+        if (name.equals("password")) {
+            return readSlots.run(principal, () -> {
+                String password = bodyText(request, "the password", MAX_PASSWORD_BYTES);
+                if (password.isEmpty() || password.indexOf(0) >= 0) {
+                    throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                            "the password is empty, or contains a null character");
+                }
+                return onLongThread(data.scheduler(), () -> Map.of("user", clients.access().as(principal).users()
+                        .alter(query.getOrDefault("user", ""), ScramVerifier.of(password), null, null).name()));
+            });
+        }
         if (name.equals("sql")) {
             SqlRuns.Mode mode = mode(query.getOrDefault("mode", "read"));
             return sqlSlots.run(principal, () -> {
-                String text = statementText(request);
+                String text = bodyText(request, "the SQL text", MAX_SQL_BYTES);
                 return onLongThread(data.scheduler(), () -> runs.run(data.sql(), config, key,
                         query.getOrDefault("mount", config.mount()), mode, text));
             });
@@ -101,6 +114,9 @@ final class DataPages {
             PermittedActions may, Scheduler scheduler, BlobService blobs) {
         if (name.equals("backups")) {
             return BackupsPage.of(namespace, host.backups());
+        }
+        if (name.equals("mounts") && query.containsKey("optional") && namespace.mounts().isEmpty()) {
+            return Map.of("mounts", List.of());
         }
         NokvConfig config = host.config();
         MountChoice choice = MountChoice.of(namespace, query.get("mount"), config.mount());
@@ -170,16 +186,16 @@ final class DataPages {
         return text == null ? null : FileName.ofEscaped(text);
     }
 
-    private static String statementText(PageRequest request) {
+    private static String bodyText(PageRequest request, String what, int maxBytes) {
         try {
-            byte[] body = request.body().readNBytes(MAX_SQL_BYTES + 1);
-            if (body.length > MAX_SQL_BYTES) {
+            byte[] body = request.body().readNBytes(maxBytes + 1);
+            if (body.length > maxBytes) {
                 throw new NamespaceException(Reason.TOO_LARGE,
-                        "the SQL text exceeds the limit of " + MAX_SQL_BYTES + " bytes");
+                        what + " exceeds the limit of " + maxBytes + " bytes");
             }
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
         } catch (CharacterCodingException e) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the SQL text is not valid UTF-8", e);
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, what + " is not valid UTF-8", e);
         } catch (IOException e) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "the request body is incomplete", e);
         }

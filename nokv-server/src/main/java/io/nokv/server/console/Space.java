@@ -57,11 +57,12 @@ final class Space {
      * @param bytes -1 when it has more directories than can be summed for a page, or is denied
      * @param scan whether the import has read the directory itself
      * @param denied whether its mode or ACL forbids the user to list it
+     * @param size the apparent size of the directory alone, which {@link Own#bytes} of its parent has too
      */
-    record Part(String name, long files, long directories, long bytes, SourceFacts.ScanState scan, boolean denied) {}
+    record Part(String name, long files, long directories, long bytes, SourceFacts.ScanState scan, boolean denied, long size) {}
 
     /**
-     * Entries of the directory itself that are no directories.
+     * Entries of the directory itself that are no directories. The bytes also have the sizes of the directory and of its subdirectories.
      *
      * @param bytes -1 when only their sum with all directories is known, {@code total}
      */
@@ -71,7 +72,7 @@ final class Space {
     record Step(String name, String path, boolean seen, SourceFacts.ScanState scan) {}
 
     /** Parts that are too small to be listed one by one. @param parts how many */
-    record Rest(long parts, long files, long directories, long bytes) {}
+    record Rest(long parts, long files, long directories, long bytes, long size) {}
 
     /**
      * @param way from the root to the directory; empty for a list of what the user may see of the mount
@@ -231,12 +232,13 @@ final class Space {
             if (e.reason() != Reason.PERMISSION_DENIED) {
                 throw e;
             }
-            return new Part(name, 0, 0, -1, SourceFacts.ScanState.READ, true);
+            return new Part(name, 0, 0, -1, SourceFacts.ScanState.READ, true, view.getAttr(mount, directory).size());
         }
     }
 
     private Part part(NamespaceView view, String mount, String name, long directory) {
-        SourceFacts.ScanState scan = view.getAttr(mount, directory).facts().scanState();
+        Attributes own = view.getAttr(mount, directory);
+        SourceFacts.ScanState scan = own.facts().scanState();
         long start = System.nanoTime();
         try {
             DiskUsage usage = view.du(mount, directory, () -> {
@@ -245,9 +247,9 @@ final class Space {
                 }
             });
             return new Part(name, usage.files(), usage.directories(),
-                    isAllocated ? usage.allocatedBytes() : usage.bytes(), scan, false);
+                    isAllocated ? usage.allocatedBytes() : usage.bytes(), scan, false, own.size());
         } catch (TooLong e) {
-            return new Part(name, 0, 0, -1, scan, false);
+            return new Part(name, 0, 0, -1, scan, false, own.size());
         }
     }
 
@@ -255,7 +257,7 @@ final class Space {
         try (Rows<DirectoryCount> counts = view.countBelow(mount, directory, 1)) {
             long entries = 0;
             // A directory's counters have only the apparent sizes of its entries.
-            long bytes = isAllocated ? -1 : 0;
+            long bytes = isAllocated ? -1 : view.getAttr(mount, directory).size();
             for (DirectoryCount count = counts.next(); count != null; count = counts.next()) {
                 entries += count.entries();
                 bytes = bytes < 0 || count.bytes() == DirectoryCount.UNKNOWN ? -1 : bytes + count.bytes();
@@ -286,17 +288,20 @@ final class Space {
         long files = 0;
         long directories = 0;
         long bytes = 0;
+        long size = 0;
         for (Part part : parts) {
             files += part.files;
             directories += part.directories;
             bytes += part.bytes;
+            size += part.size;
         }
         for (Part part : shown) {
             files -= part.files;
             directories -= part.directories;
             bytes -= part.bytes;
+            size -= part.size;
         }
-        return new Rest(parts.size() - shown.size(), files, directories, bytes);
+        return new Rest(parts.size() - shown.size(), files, directories, bytes, size);
     }
 
     /** What is below a directory that the user sees is seen as well. */

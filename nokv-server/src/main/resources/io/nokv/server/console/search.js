@@ -31,6 +31,7 @@ export function viewOf(query) {
   };
 }
 
+/** Filters select only files, because directories have no size or age of their own that a user would search for. */
 function hasFilters(view) {
   return FILTERS.some((key) => key !== 'search' && key !== 'time' && view[key] !== null);
 }
@@ -78,11 +79,6 @@ function nameCondition(search) {
     : `path_matches('/' || lower(name), lower(${visibleLiteral(`/${search}`)}))`;
 }
 
-/** Directories have no size or age of their own that a user would search for. */
-function isOfFiles(where) {
-  return hasFilters(where) || where.sort === 'size';
-}
-
 /**
  * Returns the condition for the owner of a search, or null without one. Only imports record names. Other files, such as pushed ones, match by the uids
  * that the name has as a database user, or in the imported files of the mount.
@@ -110,7 +106,7 @@ function clauses(where, { tree, details }, coverage, ofOwner) {
   const conditions = [
     tree === null || tree === '/' || isInTrash ? null : `starts_with(path, ${visibleLiteral(`${tree}/`)})`,
     find === 'here' && details !== null ? `parent = ${integer(details.stat.inode)}` : null,
-    isOfFiles(where) ? "type <> 'DIRECTORY'" : null,
+    hasFilters(where) ? "type <> 'DIRECTORY'" : null,
     larger === null ? null : `size >= ${integer(parseSize(larger))}`, smaller === null ? null : `size <= ${integer(parseSize(smaller))}`,
     older === null ? null : `${time} <= now() - INTERVAL '${integer(older)} days'`, newer === null ? null : `${time} > now() - INTERVAL '${integer(newer)} days'`,
     untimed !== null ? `NOT (${coverage.hasAccessTime()})` : time === 'atime' && (older ?? newer) !== null ? coverage.hasAccessTime() : null,
@@ -165,7 +161,7 @@ export async function searchPage(where, listing, coverage, after, signal) {
       const sizes = [...new Map(rows.filter((row) => row.type !== 'DIRECTORY').map((row) => [row.inode, Number(row.size)])).values()];
       // If the page has all matches, a second scan is not needed.
       const [[{ files, bytes: size }]] = after === null && rows.length <= PAGE_SIZE ? [[{ files: sizes.length, bytes: sizes.reduce((all, one) => all + one, 0) }]]
-        : await read(where.mount, signal, totalsQuery(null, 'apparent', `${from}${isOfFiles(where) ? '' : " AND type <> 'DIRECTORY'"}`));
+        : await read(where.mount, signal, totalsQuery(null, 'apparent', `${from}${hasFilters(where) ? '' : " AND type <> 'DIRECTORY'"}`));
       return `${bytes(Number(size))} in ${count(Number(files), 'file', 'files')}`;
     },
   };
@@ -180,7 +176,7 @@ export function describeSearch(where) {
     larger === null ? null : [`of at least ${bytes(parseSize(larger))}`], smaller === null ? null : [`of at most ${bytes(parseSize(smaller))}`],
     older === null ? null : [`last ${verb} over ${count(Number(older), 'day', 'days')} ago`], newer === null ? null : [`${verb} within ${count(Number(newer), 'day', 'days')}`],
     untimed === null ? null : ['whose last access is unknown'], owner === null ? null : ['of the owner ', name(owner)], group === null ? null : ['of the group ', name(group)]];
-  return [`${isOfFiles(where) ? 'Files' : 'Entries'} in ${where.path === null ? 'your directories' : find === 'here' ? 'this directory' : 'this directory and below it'}`,
+  return [`${hasFilters(where) ? 'Files' : 'Entries'} in ${where.path === null ? 'your directories' : find === 'here' ? 'this directory' : 'this directory and below it'}`,
     ...parts.filter((part) => part !== null).flatMap((part) => [', ', ...part]), '. '];
 }
 

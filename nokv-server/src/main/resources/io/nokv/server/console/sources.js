@@ -68,8 +68,9 @@ function card(source, answer) {
     }
     const allocated = Number(size.allocated_bytes);
     isAllocated = allocated > 0 && !isShared;
-    total.replaceChildren(el('a', { href: to('space', { mount, path }) }, bytes(Number(size.bytes))),
-      el('small', {}, ' in ', el('a', { href: filesLink({ mount, path }) }, count(Number(size.files), 'file', 'files')), isShared ? ', with other sources ' : ' '),
+    const value = isAllocated ? size.allocated_bytes : size.bytes;
+    total.replaceChildren(el('a', { href: to('space', { mount, path }) }, el('data', { value }, bytes(Number(value)))),
+      el('small', {}, isAllocated ? ' on disk in ' : ' of apparent size in ', el('a', { href: filesLink({ mount, path }) }, count(Number(size.files), 'file', 'files')), isShared ? ', with other sources ' : ' '),
       source.unread_directories > 0 || source.rejected_keys > 0 || source.noncurrent_bytes > 0 || source.scanned_millis === null ? incompleteMark() : '');
     space.replaceChildren(...capacity(source, isShared || allocated === 0 ? null : allocated).filter((part) => part !== null));
   };

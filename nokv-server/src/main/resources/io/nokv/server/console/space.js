@@ -22,7 +22,7 @@ class Sum {
   own = null;
   /** The largest files of the directory itself. */
   files = [];
-  rest = { parts: 0, files: 0, directories: 0, bytes: 0 };
+  rest = { parts: 0, files: 0, directories: 0, bytes: 0, size: 0 };
 
   add(page) {
     this.page = page;
@@ -55,7 +55,7 @@ class Sum {
       // The total of the root does not include the trash.
       const trash = path === '/' ? this.parts.find((part) => part.name === '.trash')?.bytes ?? 0 : 0;
       // Until all subdirectories are summed, the remainder of the total is unknown.
-      const size = this.own.bytes >= 0 ? this.own.bytes : this.page.next !== null ? 0 : Math.max(0, this.own.total - this.total('bytes') + trash);
+      const size = this.page.next !== null ? 0 : Math.max(0, this.own.bytes >= 0 ? this.own.bytes - this.total('size') : this.own.total - this.total('bytes') + trash);
       const named = key === 'bytes' ? this.files.slice(0, this.own.files) : [];
       const others = Math.max(0, size - named.reduce((all, file) => all + file.bytes, 0));
       items.push(...named.map((file) => ({

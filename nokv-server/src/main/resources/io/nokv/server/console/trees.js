@@ -22,7 +22,7 @@ export async function notableTrees(source, isAllocated, signal) {
   const { baseline, cold_days: coldDays, recent_days: recentDays } = answer;
   const verb = usesReads ? 'read or written' : 'written';
   return answer.largest.length === 0 ? [] : [
-    column('largest', 'Largest', isAllocated ? 'By space on disk' : 'By size', '', answer.largest, source, {}),
+    column('largest', 'Largest', isAllocated ? 'By space on disk' : 'By apparent size', '', answer.largest, source, {}),
     column('coldest', 'Coldest', `No file ${verb} for ${coldDays} days`, `Each directory has a file that was ${verb} within ${coldDays} days.`, answer.coldest, source, {}),
     baseline === null
       ? column('growing', 'Fastest-growing', `By files written in the last ${recentDays} days`, `No file was written in the last ${recentDays} days.`, answer.growing, source, {})

@@ -2,7 +2,7 @@
 
 import { incomplete, name } from './controls.js';
 import { action, actions, choice, field } from './dialog.js';
-import { ask, el, visitor } from './page.js';
+import { ask, el, POST, visitor } from './page.js';
 import { identifier, literal, read, write } from './query.js';
 import { shown } from './text.js';
 
@@ -18,11 +18,15 @@ function passwordFields(required) {
     field('repeated', 'Repeat the password', attributes)];
 }
 
-function passwordClause({ password, repeated }) {
+function passwordOf({ password, repeated }) {
   if (password !== repeated) {
     throw new Error('The two passwords differ.');
   }
-  return password === '' ? '' : ` PASSWORD ${literal(password)}`;
+  return password;
+}
+
+function passwordClause(values) {
+  return passwordOf(values) === '' ? '' : ` PASSWORD ${literal(values.password)}`;
 }
 
 /** Returns the keywords of a chosen kind. */
@@ -51,6 +55,41 @@ function create(mount, isFirst) {
   }));
 }
 
+function isWithin(path, top) {
+  return top === '/' || `${path}/`.startsWith(`${top}/`);
+}
+
+function placeOf(mount, path) {
+  return path === '/' ? mount : `${mount}:${path}`;
+}
+
+function targetOf(mount, path) {
+  return path === '/' ? `MOUNT ${identifier(mount)}` : `DIRECTORY ${literal(path)}`;
+}
+
+/** Gives read access, and takes the user's write access to the same place. Returns the paths below it in which the user still writes. */
+async function grantRead(user, mount, path) {
+  const [rows] = await read(mount, new AbortController().signal,
+    `SELECT superuser, role, mount, privilege, CASE WHEN directory IS NULL THEN '/' ELSE PATH_OF(mount, directory) END AS path FROM USERS() WHERE user_name = ${literal(user)}`);
+  if (rows.some((row) => row.superuser === 'YES')) {
+    throw new Error(`${user} would still write there, as a superuser. Change the kind first.`);
+  }
+  const writable = rows.filter((row) => row.mount === mount && row.privilege === 'ALL' && row.path !== null);
+  const wider = writable.find((row) => isWithin(path, row.path) && (row.path !== path || row.role !== null));
+  if (wider !== undefined) {
+    throw new Error(`${user} would still write there, through the grant on ${placeOf(mount, wider.path)}${wider.role === null ? '' : ` of the role ${wider.role}`}. Change that grant first.`);
+  }
+  const below = writable.filter((row) => row.path !== path && isWithin(row.path, path));
+  if (writable.some((row) => row.path === path)) {
+    // On a mount, REVOKE lowers the grants on its directories too.
+    const kept = below.filter((row) => path === '/' && row.role === null).map((row) => `GRANT ALL ON ${targetOf(mount, row.path)} TO ${identifier(user)}`);
+    await write(mount, [`REVOKE INSERT, UPDATE, DELETE ON ${targetOf(mount, path)} FROM ${identifier(user)}`, ...kept].join(';\n'));
+  } else {
+    await write(mount, `GRANT SELECT ON ${targetOf(mount, path)} TO ${identifier(user)}`);
+  }
+  return [...new Set(below.map((row) => row.path))].sort();
+}
+
 function grant(user, mounts) {
   return action('Grant', user, () => ({
     title: 'Grant access',
@@ -58,26 +97,36 @@ function grant(user, mounts) {
     fields: [choice('mount', 'Mount', mounts.map((mount) => [mount, shown(mount)])), field('path', 'Directory', { placeholder: 'The whole mount', pattern: '/.*', title: 'An absolute path' }),
       choice('privilege', 'Access', [['SELECT', 'Read'], ['ALL', 'Read and write']])],
     confirm: 'Grant',
-    act: async ({ mount, path, privilege }) => {
-      await write(mount, `GRANT ${privilege === 'ALL' ? 'ALL' : 'SELECT'} ON ${path === '' ? `MOUNT ${identifier(mount)}` : `DIRECTORY ${literal(path)}`} TO ${identifier(user)}`);
-      return `Granted ${user} access to ${mount}${path === '' ? '' : `:${path}`}.`;
+    act: async ({ mount, path: typed, privilege }) => {
+      const path = typed === '' ? '/'
+        : (await read(mount, new AbortController().signal, `SELECT PATH_OF(${literal(mount)}, INODE_OF(${literal(typed)})) AS path`))[0][0].path ?? typed;
+      if (privilege === 'ALL') {
+        await write(mount, `GRANT ALL ON ${targetOf(mount, path)} TO ${identifier(user)}`);
+        return `Granted ${user} read and write access to ${placeOf(mount, path)}.`;
+      }
+      const writable = (await grantRead(user, mount, path)).map((other) => placeOf(mount, other));
+      return `Granted ${user} read access to ${placeOf(mount, path)}.${writable.length === 0 ? '' : ` ${user} can still write in ${writable.join(', ')}.`}`;
     },
   }));
 }
 
-function setPassword(mount, user) {
+function setPassword(user) {
   return action('Set password', user, () => ({
     title: 'Set a password', confirm: 'Set password',
     text: ['Replace the password of ', strong(user), '.', user === visitor.user ? ' You then have to sign in again.' : ''],
     // The hidden field tells a password manager whose password this is.
     fields: [el('input', { type: 'text', autocomplete: 'username', value: user, hidden: true }), ...passwordFields(true)],
-    act: running(mount, (values) => `ALTER USER ${identifier(user)}${passwordClause(values)}`, `Set the password of ${user}.`),
+    act: async (values) => {
+      // A user without grants has no SQL session.
+      await ask('password', { user }, { ...POST, body: passwordOf(values) });
+      return `Set the password of ${user}.`;
+    },
   }));
 }
 
 function userActions({ mount, mounts }, user, kind, roles) {
   if (!visitor.isSuperuser) {
-    return user === visitor.user && visitor.maySetPassword ? actions(setPassword(mount, user)) : null;
+    return user === visitor.user && visitor.maySetPassword ? actions(setPassword(user)) : null;
   }
   const id = identifier(user);
   return actions(mounts.length === 0 ? null : grant(user, mounts),
@@ -86,7 +135,7 @@ function userActions({ mount, mounts }, user, kind, roles) {
       fields: [choice('granted', 'Role', roles.map((role) => [role, shown(role)]))],
       act: running(mount, ({ granted }) => `GRANT ${identifier(granted)} TO ${id}`, `Added ${user} to the role.`),
     })),
-    setPassword(mount, user),
+    setPassword(user),
     action('Change kind', user, () => ({
       title: 'Change the kind', text: ['Choose whether ', strong(user), ' can log in, and is a superuser with all privileges.'], confirm: 'Change',
       fields: [choice('kind', 'Kind', KINDS, kind)],
@@ -153,7 +202,12 @@ function groupBy(rows, column) {
 
 export async function users(page, _, signal) {
   // A SQL session needs a mount that the user can see.
-  const { mount } = await ask('mounts', {}, { signal });
+  const { mount = null } = await ask('mounts', { optional: 1 }, { signal });
+  if (mount === null) {
+    page.append(el('h1', {}, 'Users'), el('p', {}, 'You have no access to any mount. Ask an administrator for a grant.'),
+      el('ul', { class: 'stack' }, card({ suspended: [] }, visitor.user, [{ login: 'YES', superuser: 'NO', uid: null, mount: null }], [], [])));
+    return;
+  }
   const [rows, members, mounts, suspended = []] = await read(mount, signal,
     'SELECT user_name, superuser, login, role, uid, gid, mount, directory, PATH_OF(mount, directory) AS path, privilege FROM USERS() ORDER BY user_name, mount, path NULLS FIRST',
     'SELECT u.rolname AS user_name, r.rolname AS role FROM pg_catalog.pg_auth_members m JOIN pg_catalog.pg_roles u ON u.oid = m.member'

@@ -18,7 +18,6 @@ import io.nokv.sql.exec.NamespacePath;
 import io.nokv.sql.parse.SessionCommand;
 import io.nokv.sql.parse.UserStatement;
 import io.nokv.sql.setting.Settings;
-import java.security.SecureRandom;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +29,6 @@ import java.util.stream.Stream;
 /** Executes statements about users. Each takes effect at once, in one transaction. */
 public final class UserChanges {
     private static final int MAX_SETTING_LENGTH = 1_024;
-    private static final SecureRandom RANDOM = new SecureRandom();
 
     private UserChanges() {}
 
@@ -289,8 +287,6 @@ public final class UserChanges {
         if (password.isEmpty()) {
             throw SqlState.INVALID_PARAMETER.failure("the password is empty; specify at least one character");
         }
-        byte[] salt = new byte[ScramVerifier.SALT_BYTES];
-        RANDOM.nextBytes(salt);
-        return ScramVerifier.of(password, salt);
+        return ScramVerifier.of(password);
     }
 }

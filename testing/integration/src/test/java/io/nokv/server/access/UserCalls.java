@@ -236,7 +236,7 @@ final class UserCalls {
     static final List<String> CONSOLE_API = List.of("statements", "plan", "cancel", "overview", "hot", "past", "nodes",
             "space", "files", "mounts", "browse", "entry", "diff", "trash", "sessions", "sql", "interrupt", "acls",
             "unconfirmed", "source-problems", "backups", "restore", "versions", "snapshots", "consumers", "format",
-            "sizes", "content", "sources", "coverage", "pages", "treemap", "trees");
+            "sizes", "content", "sources", "coverage", "pages", "treemap", "trees", "password");
 
     private static final Pattern PARAMETER = Pattern.compile("(?<=[ (]):(\\w+)");
 
@@ -428,7 +428,7 @@ final class UserCalls {
                 + (arguments.oneIn(4)
                         ? ""
                         : "&path=" + URLEncoder.encode(arguments.directoryPath(), StandardCharsets.UTF_8));
-        return http(List.of("cancel", "sql", "interrupt", "restore").contains(name) ? "POST" : "GET",
+        return http(List.of("cancel", "sql", "interrupt", "restore", "password").contains(name) ? "POST" : "GET",
                 "/console/api/" + name + query);
     }
 

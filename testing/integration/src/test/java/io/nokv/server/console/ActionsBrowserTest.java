@@ -264,7 +264,7 @@ class ActionsBrowserTest {
             passwords.enter();
             browser.logIn("eve:p");
         });
-        browser.await("dialog .problem", "42501");
+        browser.await("dialog .problem", "eve");
         assertEquals(401, member.get("past").status());
         open("root", "users");
         submit(team, "Set password", () -> {

@@ -3,6 +3,7 @@ package io.nokv.server.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Import;
@@ -237,6 +238,91 @@ class ColleagueBrowserTest {
         browser.await("main > .complete:not(:has(.removed))", "/nfs/other/out");
         assertTrue(new ConsoleRequests(server.httpAddress(), "oli:p").write("SELECT path FROM files").toString()
                 .contains("out/b"));
+    }
+
+    private static void grantRead(String user, String path) throws Exception {
+        open("root", "users");
+        browser.click("[data-user=" + user + "] button", "Grant");
+        browser.await("dialog[open]", "");
+        browser.fill("dialog [name=path]", path);
+        browser.click("dialog [type=submit]", "");
+    }
+
+    @Test
+    void grantingReadToAWriterLeavesOnlyReadOrFails() throws Exception {
+        root.write("""
+                CREATE USER wes; CREATE ROLE writers; GRANT ALL ON MOUNT "default" TO wes;
+                GRANT ALL ON DIRECTORY '/nfs/team' TO wes; GRANT ALL ON DIRECTORY '/nfs/other/secret' TO writers;
+                GRANT writers TO wes""");
+        String own = "SELECT string_agg(coalesce(PATH_OF(mount, directory), '/') || ' ' || privilege, ', '"
+                + " ORDER BY directory NULLS FIRST) FROM USERS() WHERE user_name = 'wes' AND role IS NULL";
+        try {
+            grantRead("wes", "/nfs/team");
+            browser.await("dialog .problem", "wes would still write there, through the grant on default.");
+            assertEquals("/ ALL, /nfs/team ALL", root.write(own).at("/results/0/rows/0/0").asText());
+            grantRead("wes", "");
+            browser.await("#done", "wes can still write in default:/nfs/other/secret, default:/nfs/team.");
+            assertEquals("/ SELECT, /nfs/team ALL", root.write(own).at("/results/0/rows/0/0").asText());
+            grantRead("wes", "/nfs/team/");
+            browser.await("#done", "Granted wes read access to default:/nfs/team.");
+            assertEquals("/ SELECT, /nfs/team SELECT", root.write(own).at("/results/0/rows/0/0").asText());
+            grantRead("wes", "/nfs/other/secret");
+            browser.await("dialog .problem", "of the role writers");
+        } finally {
+            root.write("DROP USER wes; DROP ROLE writers");
+        }
+    }
+
+    @Test
+    void aUserWithoutGrantsSetsAPassword() throws Exception {
+        root.write("CREATE USER nia PASSWORD 'p'");
+        open("nia", "users");
+        browser.click("[data-user=nia] button", "Set password");
+        browser.await("dialog[open]", "");
+        browser.fill("dialog [name=password]", "né w");
+        browser.fill("dialog [name=repeated]", "né w");
+        browser.click("dialog [type=submit]", "");
+        Await.until("the new password",
+                () -> new ConsoleRequests(server.httpAddress(), "nia:né w").get("space").status() == 200);
+        assertEquals(401, new ConsoleRequests(server.httpAddress(), "nia:p").get("space").status());
+        browser.await(".sign-in", "");
+        assertEquals(List.of(), browser.scriptFailures());
+        browser.openTab();
+    }
+
+    @Test
+    void theApparentSizeOfADirectoryItselfHasNoSubdirectory() throws Exception {
+        LocalNamespace namespace = server.database().namespace();
+        namespace.registerMount("sizes");
+        try {
+            Path top = Files.createDirectories(directory.resolve("sizes/top"));
+            for (int i = 0; i < 5; i++) {
+                Files.createDirectory(top.resolve("d" + i));
+            }
+            CapturedRun.of("import", top.getParent().toString(), "--mount", "sizes", "--addr", server.grpcAddress(),
+                    "--user", "root", "--password-file", directory.resolve("password").toString()).expect(0);
+            assumeTrue(Files.size(top) == 4096, "the file system gives directories another size");
+            open("root", "space?mount=sizes&path=/top&measure=apparent");
+            assertEquals("4 KiB", browser.texts("tr.own td").getFirst().replaceAll("\\h", " "));
+        } finally {
+            namespace.retireMount("sizes");
+        }
+    }
+
+    @Test
+    void storageNamesOneMeasureForATotalAndItsTrees() throws Exception {
+        open("root", "sources");
+        String allocated = root.write("SELECT allocated_bytes FROM DU('/nfs')").at("/results/0/rows/0/0").asText();
+        browser.await(".source .big", " on disk in ");
+        browser.await(".source .largest", "By space on disk");
+        assertEquals(allocated,
+                browser.value("document.querySelector('.source .big data').value").asText());
+    }
+
+    @Test
+    void aSearchFindsDirectoriesInAnyOrder() throws Exception {
+        open("root", "files?path=/nfs/team&search=2019&sort=size&order=desc");
+        browser.await("main td, main th", "runs/2019");
     }
 
     @Test
