@@ -13,6 +13,9 @@ public interface StepGuard {
      */
     MutationResult run(NamespaceView view, Operation step, Supplier<MutationResult> action);
 
+    /** Returns the paths in a mount of the transaction {@code view} that a failure may name. */
+    KnownPaths knownPaths(NamespaceView view, String mount);
+
     /** Returns the guard of the paths in a mount of the transaction {@code view}, or null if the user sees the whole mount. */
     @Nullable
     PathGuard paths(NamespaceView view, String mount);

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.DirectoryCount;
+import io.nokv.fsmeta.api.KnownPaths;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param all the view without checks
  */
-record PrivateFilter(NamespaceView all, String mount, long login) {
+record PrivateFilter(NamespaceView all, String mount, long login, KnownPaths paths) {
     private @Nullable Attributes stat(long inode) {
         return all.batchGetAttr(mount, List.of(inode)).getFirst();
     }
@@ -40,7 +41,7 @@ record PrivateFilter(NamespaceView all, String mount, long login) {
     /** Throws PERMISSION_DENIED if an inode is private to another login. */
     void require(long inode) {
         if (excludes(inode)) {
-            throw PrivateChanges.denied(mount, all.getAttr(mount, inode));
+            throw PrivateChanges.denied(mount, paths, all.getAttr(mount, inode));
         }
     }
 
@@ -105,7 +106,7 @@ record PrivateFilter(NamespaceView all, String mount, long login) {
                 }
                 long[] directories = batch.build().toArray();
                 if (retainOpen(directories).length < directories.length) {
-                    throw new NamespaceException(Reason.PERMISSION_DENIED, "the tree of directory " + top + " of mount "
+                    throw new NamespaceException(Reason.PERMISSION_DENIED, "the tree of " + paths.entry(top) + " of mount "
                             + mount + " has a private directory of another user; its creator or a superuser can share"
                             + " it with chmod, or move it out of the tree");
                 }

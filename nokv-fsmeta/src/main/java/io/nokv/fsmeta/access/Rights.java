@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.BoundGrant;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.KnownPaths;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
@@ -260,7 +261,15 @@ final class Rights {
     }
 
     private PrivateFilter filterOf(NamespaceView view, String mount) {
-        return access.precedesPrivateFiles(view, mount) ? null : new PrivateFilter(view, mount, id);
+        return access.precedesPrivateFiles(view, mount) ? null : new PrivateFilter(view, mount, id, knownPaths(view, mount));
+    }
+
+    /** Returns the paths that the user can see, for a view without access control. */
+    KnownPaths knownPaths(NamespaceView view, String mount) {
+        return inode -> {
+            Set<Long> granted = requireRead(mount);
+            return granted == null ? view.pathOf(mount, inode) : new SubtreeView(view, mount, granted, this).pathOf(inode);
+        };
     }
 
     /** Returns whether an inode with these attributes is private to another login, and the user must not read it. */

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FinishChanges;
 import io.nokv.fsmeta.api.JournalConsumer;
+import io.nokv.fsmeta.api.KnownPaths;
 import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
@@ -61,6 +62,11 @@ final class StepRights implements StepGuard {
             throw shown(rights, List.of(step.mount()), e);
         }
         return shown(view, step, result);
+    }
+
+    @Override
+    public KnownPaths knownPaths(NamespaceView view, String mount) {
+        return rights.knownPaths(view, mount);
     }
 
     @Override

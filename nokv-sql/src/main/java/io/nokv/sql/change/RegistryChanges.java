@@ -1,5 +1,6 @@
 package io.nokv.sql.change;
 
+import io.nokv.fsmeta.api.KnownPaths;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
@@ -108,10 +109,10 @@ final class RegistryChanges {
                 deletes ? 0 : limit(row, "limit_inodes", read.limitInodes()))) {
             progress.changed(read);
         } else if (change.verb() == Change.Verb.INSERT && !insertsOrUpdates) {
-            conflict("mount " + read.mount() + " already has a quota " + QuotaScope.describe(read.scope()));
+            conflict("mount " + read.mount() + " already has a quota " + KnownPaths.of(namespace, read.mount()).quota(read.scope()));
         } else {
             throw SqlState.CONFLICT.failure("conflict with a concurrent change of the quota "
-                    + QuotaScope.describe(read.scope()) + " in mount " + read.mount());
+                    + KnownPaths.of(namespace, read.mount()).quota(read.scope()) + " in mount " + read.mount());
         }
     }
 

@@ -69,6 +69,28 @@ final class PrivateFilesTest {
     }
 
     @Test
+    void anErrorNamesThePathThatTheUserMayKnow() {
+        long key = mount.file("ada", mount.top, "key", 0600, "secret");
+        long vault = mount.create("ada", mount.top, "vault", NewInode.directory(0700));
+        mount.all.apply(new Mutation.Link(NAME, key, vault, FileName.of("alias")), null);
+        mount.all.apply(new Mutation.Link(NAME, key, mount.top, FileName.of("last")), null);
+        mount.all.apply(new Mutation.Unlink(NAME, mount.top, FileName.of("key")), null);
+        String ofKey = "/top/last of mount " + NAME + " is private to user ada;";
+        try (NamespaceView view = mount.as("ben").view(0)) {
+            assertMessage(ofKey, () -> view.content(NAME, key, 0, 1, 1));
+        }
+        assertMessage(ofKey, () -> mount.as("ben").apply(new Mutation.Link(NAME, key, mount.top, FileName.of("b")), null));
+        assertMessage("/top/vault of mount", () -> mount.as("ben").lookup(NAME, vault, FileName.of("alias"), 0));
+        assertMessage("the tree of /top of mount",
+                () -> mount.as("ben").rollback(NAME, "/top".getBytes(UTF_8), mount.all.readVersion(), _ -> {}));
+    }
+
+    private static void assertMessage(String part, Executable call) {
+        String message = assertThrows(RuntimeException.class, call).getMessage();
+        assertTrue(message.contains(part), message);
+    }
+
+    @Test
     void aMountIsCheckedOnlyForTheKindsOfEntriesThatItHasHad() {
         mount.file("ada", mount.top, "shared", 0644, "text");
         assertEquals(PrivateEntries.NONE, mount.all.privateEntries(NAME));

@@ -6,6 +6,7 @@ import io.nokv.base.port.CallBatch;
 import io.nokv.fsmeta.api.Actor;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.KnownPaths;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -61,6 +62,8 @@ public final class ChangeSet {
     public final long nowNs;
     public final UsageChanges usage = new UsageChanges();
     public final PendingDeltas totals;
+    /** The paths that the actor can see in each mount; null until a guard of the transaction provides them. */
+    public Function<String, KnownPaths> guardedPaths;
     private final Map<String, MountChanges> mounts = LinkedHashMap.newLinkedHashMap(1);
     private PendingEvents events;
     /** Whether changes produce no events. */

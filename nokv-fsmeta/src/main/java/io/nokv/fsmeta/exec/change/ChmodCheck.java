@@ -50,13 +50,13 @@ final class ChmodCheck {
             return;
         }
         if (namesUsers) {
-            throw new NamespaceException(Reason.OPERATION_NOT_PERMITTED, "cannot share the private inode " + inode
+            throw new NamespaceException(Reason.OPERATION_NOT_PERMITTED, "cannot share the private entry " + m.knownPaths().entry(inode)
                     + " of mount " + mutation.mount()
                     + " with only some users: every login with a grant and without a uid would get it; share it with chmod g+r, or move it"
                     + " into a directory on which only those users have grants");
         }
         throw new NamespaceException(Reason.OPERATION_NOT_PERMITTED,
-                "cannot make inode " + inode + " of mount " + mutation.mount() + " private: "
+                "cannot make " + m.knownPaths().entry(inode) + " of mount " + mutation.mount() + " private: "
                         + (creator.isShared()
                                 ? "a push has shared it"
                                 : "it has no creator, because it was imported, or created without a login or before format 9")

@@ -2,10 +2,12 @@ package io.nokv.fsmeta.exec.change;
 
 import io.nokv.base.memory.BoundedCache;
 import io.nokv.base.tree.Memo;
+import io.nokv.fsmeta.api.Actor;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.KnownPaths;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Namespace;
@@ -505,5 +507,16 @@ public final class MountChanges {
         return body.facts().source() == 0 || (CallContext.current().era() & SourceRecord.TOKEN_FLAG) != 0
                 ? body
                 : body.withFacts(body.facts().withUnconfirmed(true));
+    }
+
+    /** Returns the paths that a failure may name to the caller. */
+    public KnownPaths knownPaths() {
+        Actor actor = CallContext.current().actor();
+        if (actor == null || actor.newGuard() == null) {
+            return reads::pathOf;
+        }
+        return changes.guardedPaths != null ? changes.guardedPaths.apply(reads.mountName) : inode -> {
+            throw NamespaceException.notFound("no path of inode " + inode + " is known to be visible");
+        };
     }
 }

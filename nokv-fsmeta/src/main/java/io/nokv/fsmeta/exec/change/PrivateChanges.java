@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.KnownPaths;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
@@ -97,7 +98,7 @@ public final class PrivateChanges {
         NamespaceReads.FoundInode found = m.reads.inode(inode);
         Attributes of = found == null ? null : m.reads.accessAttributes(inode, found);
         if (of != null && excludesCaller(of.creator(), of.mode())) {
-            throw denied(m.reads.mountName, of);
+            throw denied(m.reads.mountName, m.knownPaths(), of);
         }
     }
 
@@ -107,8 +108,8 @@ public final class PrivateChanges {
     }
 
     /** Returns the error for an access to a private inode of another login. */
-    public static NamespaceException denied(String mount, Attributes of) {
-        return new NamespaceException(Reason.PERMISSION_DENIED, "inode " + of.inode() + " of mount " + mount
+    public static NamespaceException denied(String mount, KnownPaths paths, Attributes of) {
+        return new NamespaceException(Reason.PERMISSION_DENIED, paths.entry(of.inode()) + " of mount " + mount
                 + " is private to user " + of.creator().name() + "; that user or a superuser can share it with chmod");
     }
 

@@ -80,7 +80,7 @@ public final class QuotaCheck {
         if (isAbove(used, more, limit)) {
             m.changes.shared.counters.quotaRejects.increment();
             throw new NamespaceException(Reason.QUOTA_EXCEEDED,
-                    "the quota " + QuotaScope.describe(scope) + " in mount " + m.reads.mountName
+                    "the quota " + m.knownPaths().quota(scope) + " in mount " + m.reads.mountName
                             + " would be exceeded: cannot add " + more + " " + what + ", " + used + " of " + limit
                             + " are used");
         }

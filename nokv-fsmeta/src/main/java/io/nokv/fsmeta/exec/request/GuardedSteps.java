@@ -25,6 +25,9 @@ final class GuardedSteps {
         this.changes = changes;
         this.views = views;
         this.guard = actor == null ? null : actor.newGuard();
+        if (guard != null) {
+            changes.guardedPaths = mount -> guard.knownPaths(view(), mount);
+        }
     }
 
     boolean isUnrestricted() {
