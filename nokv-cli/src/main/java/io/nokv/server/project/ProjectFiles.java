@@ -39,21 +39,35 @@ public final class ProjectFiles {
 
     /** Adds the data directory, its blobs and the local state of folders to {@code .gitignore}. */
     public static void ignoreInGit(Project project, Path data) throws IOException {
+        List<String> rules = new ArrayList<>(List.of(".nokv-push-state*"));
+        // Without the anchor, a name such as "data" would also hide the user's own directories.
+        String anchor = data.endsWith(NokvConfig.defaults().data()) ? "" : "/";
+        for (Path ignored : List.of(data, BlobDirectories.beside(data))) {
+            if (ignored.startsWith(project.directory())) {
+                rules.add(anchor + pattern(project, ignored) + "/");
+            }
+        }
+        addRules(project, rules);
+    }
+
+    /** Adds a secret to {@code .gitignore}, if it is in the project. */
+    public static void ignoreSecret(Project project, Path secret) throws IOException {
+        if (secret.startsWith(project.directory())) {
+            addRules(project, List.of("/" + pattern(project, secret)));
+        }
+    }
+
+    private static String pattern(Project project, Path file) {
+        return project.directory().relativize(file).toString().replaceAll("[\\\\*?\\[!#]| $", "\\\\$0");
+    }
+
+    private static void addRules(Project project, List<String> rules) throws IOException {
         Path file = project.directory().resolve(".gitignore");
         if (Files.isSymbolicLink(file)) {
             throw new IOException(file + " is a symbolic link, which Git does not follow");
         }
         String text = Files.exists(file) ? new String(Files.readAllBytes(file), UTF_8) : "";
-        List<String> missing = new ArrayList<>(List.of(".nokv-push-state*"));
-        // Without the anchor, a name such as "data" would also hide the user's own directories.
-        String anchor = data.endsWith(NokvConfig.defaults().data()) ? "" : "/";
-        for (Path ignored : List.of(data, BlobDirectories.beside(data))) {
-            if (ignored.startsWith(project.directory())) {
-                missing.add(anchor
-                        + project.directory().relativize(ignored).toString().replaceAll("[\\\\*?\\[!#]", "\\\\$0")
-                        + "/");
-            }
-        }
+        List<String> missing = new ArrayList<>(rules);
         missing.removeAll(text.lines().toList());
         if (missing.isEmpty()) {
             return;

@@ -42,6 +42,17 @@ class ProjectTest {
     }
 
     @Test
+    void aRestoreThatTheConfigurationWouldNotServeNeedsADirectory() throws IOException {
+        home.ok("init p");
+        home.cd("p").ok("backup " + home.file("backups"));
+        UserShell other = home.cd("q");
+        Files.writeString(other.file("nokv.json"), "{\"store\": {\"url\": \"postgresql://ada@127.0.0.1:1/none\"}}");
+        other.fails(2, "--data", "restore " + home.file("backups"));
+        assertFalse(Files.exists(other.file("nokv-data")));
+        other.ok("restore " + home.file("backups") + " --data " + other.file("copy"));
+    }
+
+    @Test
     void aSecondInitChangesNothing() throws IOException {
         UserShell project = home.cd("p");
         Files.writeString(project.file(".gitignore"), "*.jpg");

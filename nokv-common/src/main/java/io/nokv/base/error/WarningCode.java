@@ -36,8 +36,6 @@ public enum WarningCode {
     UNEXPECTED_FILES,
     /** A restore, a rollback or an export has omitted or changed objects, or a purge deletes them. */
     OMITTED_OBJECTS,
-    /** The configuration does not use the restored database. */
-    RESTORE_TARGET,
     /** A backup does not protect its blobs, or old backups or holds could not be removed. */
     BACKUP_PROTECTION,
     /** The verification of a backup is incomplete, or its result could not be recorded. */

@@ -15,7 +15,6 @@ import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.SharedDatabases;
 import io.nokv.sql.error.SqlState;
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -107,12 +106,13 @@ public final class UserCommand implements Runnable {
             }
         }
 
-        /** Warns if a JDBC URL names another mount than the one that {@link #place} uses by default. */
+        /** Fails if a JDBC URL names another mount than the one that {@link #place} uses by default. */
         final void checkDefaultMount(Statement statement) throws SQLException {
             try (ResultSet row = statement.executeQuery("SELECT current_database()")) {
                 if (row.next() && !row.getString(1).equals(defaultMount())) {
-                    terminal.warn(WarningCode.DATABASE_CHOICE, "this command applies to mount " + defaultMount()
-                            + ", not to that of the JDBC URL; for that one, pass --mount " + row.getString(1));
+                    throw new CommandFailure(ExitCode.USAGE, "the JDBC URL names the mount " + row.getString(1)
+                            + ", but the configured mount is " + defaultMount() + "; choose one, as with --mount "
+                            + row.getString(1));
                 }
             }
         }
@@ -144,9 +144,7 @@ public final class UserCommand implements Runnable {
 
         /** Returns a clause with a verifier, so that the server does not receive the password. */
         static String passwordClause(String password) {
-            byte[] salt = new byte[ScramVerifier.SALT_BYTES];
-            new SecureRandom().nextBytes(salt);
-            return " PASSWORD '" + ScramVerifier.of(password, salt).encoded() + "'";
+            return " PASSWORD '" + ScramVerifier.of(password).encoded() + "'";
         }
     }
 

@@ -3,7 +3,6 @@ package io.nokv.server.cli.team;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.server.access.FirstUser;
 import io.nokv.server.cli.support.CommandFailure;
@@ -27,6 +26,7 @@ import io.nokv.server.project.Environment;
 import io.nokv.server.project.GitCleanGuard;
 import io.nokv.server.project.PrivateFiles;
 import io.nokv.server.project.Project;
+import io.nokv.server.project.ProjectFiles;
 import io.nokv.server.project.ProjectSecrets;
 import io.nokv.server.tls.CertificateFiles;
 import java.io.IOException;
@@ -119,6 +119,11 @@ public final class SecureCommand implements Callable<Integer> {
         try (Database database = open(config, config.tls().isOn() && Files.exists(certificate))) {
             secrets.create();
             GitCleanGuard.protect(project, Path.of(config.data()).normalize());
+            for (String file : List.of(config.tls().key(), config.adminPasswordFile())) {
+                if (!Path.of(file).startsWith(secrets.directory())) {
+                    ProjectFiles.ignoreSecret(project, Path.of(file).normalize());
+                }
+            }
             if (issues) {
                 new ProjectAuthority(secrets).issue(hosts);
             }
@@ -126,13 +131,6 @@ public final class SecureCommand implements Callable<Integer> {
             if (database != null) {
                 createAdministrator(database.namespace().users(), config, secrets);
                 configure(new ConfigEditor(project), config, secrets, project.directory()::relativize);
-            }
-        }
-        for (String file : List.of(config.tls().key(), config.adminPasswordFile())) {
-            if (Path.of(file).normalize().startsWith(project.directory())
-                    && !Path.of(file).startsWith(secrets.directory())) {
-                terminal.warn(WarningCode.EXPOSED_DATA,
-                        "Git can add the secret " + file + "; move it to " + secrets.directory());
             }
         }
         return certificate;

@@ -92,6 +92,10 @@ public final class RestoreCommand implements Callable<Integer> {
             Backup backup = point.backup();
             String moment = wanted.describe(backup);
             where.requireLocal();
+            if (where.isElsewhere()) {
+                throw new CommandFailure(ExitCode.USAGE, "cannot restore a whole backup into a PostgreSQL store;"
+                        + " restore it into a directory with --data, and remove \"store.url\" to serve that");
+            }
             Path target = where.dataDirectory();
             if (ServerFile.find(target) != null) {
                 throw new CommandFailure(ExitCode.FAILED, "cannot restore into " + target
@@ -116,11 +120,6 @@ public final class RestoreCommand implements Callable<Integer> {
                                 target, moment, backup.bytes(), database.namespace().mounts().size()));
                 where.protectFromGit();
                 RestoreNotices.print(terminal, database);
-                if (where.config().store().isElsewhere()) {
-                    terminal.warn(WarningCode.RESTORE_TARGET,
-                            "the PostgreSQL store is unchanged; to serve the restored "
-                                    + "database, remove \"store.url\" from the configuration");
-                }
             }
         }
         return report(blobs);

@@ -131,8 +131,10 @@ class UserCommandTest {
                     .expect(0);
             String err = CapturedRun.of("user", "revoke", "ada", "--path", "/ds", "--url", url).expect(0).err();
             assertTrue(err.contains("nothing was revoked") && err.contains("keeps a grant on /old"), err);
-            err = CapturedRun.of("user", "grant", "ada", "--url", url.replace("/default?", "/ml?")).expect(0).err();
+            err = CapturedRun.of("user", "grant", "ada", "--url", url.replace("/default?", "/ml?")).expect(2).err();
             assertTrue(err.contains("--mount ml"), err);
+            String whole = "SELECT 'grants=' || count(*) FROM USERS() WHERE mount IS NOT NULL AND directory IS NULL";
+            assertTrue(CapturedRun.of("sql", url, "-e", whole).expect(0).out().contains("grants=0"));
         }
     }
 }

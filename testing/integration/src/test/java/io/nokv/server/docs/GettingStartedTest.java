@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -67,6 +68,7 @@ class GettingStartedTest {
             Page.Block command = blocks.get(i);
             assertEquals("sh", command.info(), "the block at line " + command.line() + " follows no command");
             String actual = run(withActualPorts(command.text().strip()));
+            assertFalse(actual.toLowerCase(Locale.ROOT).contains("warning:"), actual);
             boolean hasOutput = i + 1 < blocks.size() && blocks.get(i + 1).info().equals("text");
             String expected = hasOutput ? withActualPorts(blocks.get(++i).text()) : "";
             assertTrue(matches(expected, actual),

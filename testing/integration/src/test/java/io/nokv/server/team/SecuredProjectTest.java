@@ -123,7 +123,8 @@ final class SecuredProjectTest {
         String selected = owner.ok("push ./ /all --dry-run").out();
         assertTrue(selected.contains("server.crt") && !selected.contains("server.key"), selected);
         owner.fails(2, "your own certificate", "secure --host db");
-        assertContains("Git can add the secret", owner.ok("secure").err());
+        owner.ok("secure");
+        assertTrue(Files.readAllLines(owner.file(".gitignore")).contains("/server.key"));
         serve();
         owner.withInput("secret", "login " + url + " --user root --sslrootcert " + other.resolve("ca.crt")).expect(0);
         assertEquals("root", owner.sql(WHO));
