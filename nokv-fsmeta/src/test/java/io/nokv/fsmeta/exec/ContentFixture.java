@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.MOUNT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
@@ -15,11 +16,13 @@ import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.fsck.Fsck;
+import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.KvOptions;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** A namespace with shorthands for contents. Closing it runs fsck. */
@@ -29,9 +32,18 @@ final class ContentFixture implements AutoCloseable {
     private final int nodes;
 
     ContentFixture(TestStore store, int nodes) {
+        this(store, store::open, nodes);
+    }
+
+    /** @param runner opens a store like {@link TestStore#KV}, for a test that does not call {@link #expire} */
+    ContentFixture(Function<Ports, TxnRunner> runner) {
+        this(TestStore.KV, runner, 1);
+    }
+
+    private ContentFixture(TestStore store, Function<Ports, TxnRunner> runner, int nodes) {
         this.store = store;
         this.nodes = nodes;
-        this.fs = NamespaceUnderTest.spread(store::open, nodes);
+        this.fs = NamespaceUnderTest.spread(runner, nodes);
     }
 
     ContentFixture() {

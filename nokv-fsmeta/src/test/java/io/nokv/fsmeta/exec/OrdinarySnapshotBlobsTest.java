@@ -9,17 +9,22 @@ import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotRetention;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.record.ContentKeys;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.history.SnapshotRecord;
-import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.txn.ForwardingTxnRunner;
+import io.nokv.kv.KvOptions;
 import io.nokv.testing.Tier;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -163,19 +168,52 @@ class OrdinarySnapshotBlobsTest {
     }
 
     @Test
-    void aSnapshotOfFormat9StillHoldsTheWholeMount() {
-        try (ContentFixture t = new ContentFixture()) {
+    void aSnapshotOfFormat9StillHoldsTheWholeMountAfterFinalizing() {
+        AtomicBoolean isFinalized = new AtomicBoolean();
+        try (ContentFixture t = new ContentFixture(ports -> new ForwardingTxnRunner(TestStore.KV.open(ports)) {
+            @Override
+            public String pendingUpgrade(int format) {
+                return isFinalized.get() || format < 10 ? super.pendingUpgrade(format) : "run nokv upgrade";
+            }
+        })) {
             long top = t.fs.mkdir(ROOT, "top");
-            t.file(ROOT, "outside", t.upload());
-            Txn txn = t.fs.runner.begin();
-            long version = txn.version();
-            txn.put(Keys.snapshot(Mounts.registered(txn).getFirst().mount(), top, version),
-                    new SnapshotRecord("old", 1).withHistory(false).encode());
-            txn.commit();
+            BlobId outside = t.upload();
+            t.file(ROOT, "outside", outside);
+            long version = snapshot(t, top);
+            isFinalized.set(true);
             // The draft pins only the tree, at the same version.
             t.fs.namespace().drafts().create(MOUNT, top, version, ROOT, FileName.of("draft"), _ -> {});
+            snapshot(t, top);
             t.fs.unlink(ROOT, "outside");
+            t.fs.clock.passMillis(KvOptions.defaults().retentionMillis() + 1);
+            assertEquals(NONE, t.drain());
+            t.fs.namespace().retireSnapshot(MOUNT, top, version);
+            assertEquals(Set.of(outside), t.drain());
+        }
+    }
+
+    @Test
+    @Tag(Tier.SLOW)
+    void aSnapshotWithTooManyTargetsHoldsTheWholeMount() {
+        try (ContentFixture t = new ContentFixture()) {
+            long top = t.fs.mkdir(ROOT, "top");
+            long raw = t.fs.mkdir(ROOT, "raw");
+            for (int batch = 0; batch < 100; batch++) {
+                long directory = t.fs.mkdir(raw, "d" + batch);
+                t.fs.namespace().transact(IntStream.range(0, 1_000).<Mutation>mapToObj(
+                        i -> new Mutation.Create(MOUNT, directory, FileName.of("f" + i), NewInode.file(0644))).toList(), null);
+            }
+            Set<BlobId> blobs = Set.of(t.upload(), t.upload());
+            Iterator<BlobId> next = blobs.iterator();
+            t.file(raw, "target", next.next());
+            t.file(ROOT, "unrelated", next.next());
+            t.fs.symlink(top, "raw", "/raw");
+            long version = snapshot(t, top);
+            t.fs.unlink(raw, "target");
+            t.fs.unlink(ROOT, "unrelated");
             assertEquals(NONE, t.expire());
+            t.fs.namespace().retireSnapshot(MOUNT, top, version);
+            assertEquals(blobs, t.drain());
         }
     }
 
