@@ -35,6 +35,7 @@ dpkg --listfiles nokv | grep -qx /usr/share/doc/nokv/manual/docs/README.md || fa
 [ -s /usr/share/nokv/datasets/labels.csv ] || fails "the package lacks the sample inventory"
 [ -s /usr/share/nokv/proto/nokv/fsmeta/v1/fsmeta.proto ] || fails "the package lacks fsmeta.proto"
 [ -L /etc/systemd/system/multi-user.target.wants/nokv.service ] || fails "the service does not start with the system"
+getent group nokv-users >/dev/null || fails "the installation has not created the group nokv-users"
 grep -q defaults /etc/nokv/nokv.json || fails "the first installation has not created the configuration"
 systemd-analyze verify nokv.service nokv-follow@a.service nokv-relay@a.service || fails "systemd does not accept the units"
 [ -d /etc/nokv/follow ] && [ -d /etc/nokv/relay ] || fails "the package lacks the directories for the arguments of followers and relays"

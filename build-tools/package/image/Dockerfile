@@ -4,7 +4,8 @@ ADD nokv-@VERSION@-linux-x64.tar.gz /opt/
 RUN apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/* \
  && groupadd --system --gid 876 nokv \
  && useradd --system --uid 876 --gid 876 --home-dir /var/lib/nokv --create-home --skel /nonexistent nokv \
- && chmod 0700 /var/lib/nokv
+ && chmod 0700 /var/lib/nokv \
+ && install -d -o 876 -g 876 -m 0755 /etc/nokv
 COPY --chmod=755 <<'END' /usr/local/bin/nokv
 #!/bin/sh
 # The blobs are stored beside the data directory, so a database is created below the volume's root. Releases before 0.10.0 stored it at the root.

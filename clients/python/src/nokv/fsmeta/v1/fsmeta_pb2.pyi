@@ -2722,7 +2722,7 @@ class QuotaInfo(_message.Message):
     def __init__(self, mount: _Optional[str] = ..., scope: _Optional[int] = ..., limit_bytes: _Optional[int] = ..., limit_inodes: _Optional[int] = ..., used_bytes: _Optional[int] = ..., used_inodes: _Optional[int] = ...) -> None: ...
 
 class ReadBlobsRequest(_message.Message):
-    __slots__ = ["mount", "ranges"]
+    __slots__ = ["mount", "ranges", "stored"]
     class Range(_message.Message):
         __slots__ = ["extent", "inode", "version"]
         EXTENT_FIELD_NUMBER: _ClassVar[int]
@@ -2732,19 +2732,32 @@ class ReadBlobsRequest(_message.Message):
         inode: int
         version: int
         def __init__(self, inode: _Optional[int] = ..., version: _Optional[int] = ..., extent: _Optional[_Union[Extent, _Mapping]] = ...) -> None: ...
+    class Stored(_message.Message):
+        __slots__ = ["blob", "length", "offset"]
+        BLOB_FIELD_NUMBER: _ClassVar[int]
+        LENGTH_FIELD_NUMBER: _ClassVar[int]
+        OFFSET_FIELD_NUMBER: _ClassVar[int]
+        blob: bytes
+        length: int
+        offset: int
+        def __init__(self, blob: _Optional[bytes] = ..., offset: _Optional[int] = ..., length: _Optional[int] = ...) -> None: ...
     MOUNT_FIELD_NUMBER: _ClassVar[int]
     RANGES_FIELD_NUMBER: _ClassVar[int]
+    STORED_FIELD_NUMBER: _ClassVar[int]
     mount: str
     ranges: _containers.RepeatedCompositeFieldContainer[ReadBlobsRequest.Range]
-    def __init__(self, mount: _Optional[str] = ..., ranges: _Optional[_Iterable[_Union[ReadBlobsRequest.Range, _Mapping]]] = ...) -> None: ...
+    stored: ReadBlobsRequest.Stored
+    def __init__(self, mount: _Optional[str] = ..., ranges: _Optional[_Iterable[_Union[ReadBlobsRequest.Range, _Mapping]]] = ..., stored: _Optional[_Union[ReadBlobsRequest.Stored, _Mapping]] = ...) -> None: ...
 
 class ReadBlobsResponse(_message.Message):
-    __slots__ = ["crc32", "data"]
+    __slots__ = ["crc32", "data", "stored_bytes"]
     CRC32_FIELD_NUMBER: _ClassVar[int]
     DATA_FIELD_NUMBER: _ClassVar[int]
+    STORED_BYTES_FIELD_NUMBER: _ClassVar[int]
     crc32: int
     data: bytes
-    def __init__(self, data: _Optional[bytes] = ..., crc32: _Optional[int] = ...) -> None: ...
+    stored_bytes: int
+    def __init__(self, data: _Optional[bytes] = ..., crc32: _Optional[int] = ..., stored_bytes: _Optional[int] = ...) -> None: ...
 
 class ReadChangesRequest(_message.Message):
     __slots__ = ["after_id", "after_version", "last_id", "last_version", "limit", "mount", "path_prefix", "requires_complete", "user"]

@@ -982,8 +982,9 @@ class FSMetadataServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def ReadBlobs(self, request, context):
-        """Returns the verified bytes of ranges of files, one range after another. The mount must serve its blobs. Errors: NOT_PERMITTED,
-        BLOB_NOT_FOUND, CORRUPTION, OVERLOADED, UNSUPPORTED if this server cannot access the blob store.
+        """Returns the verified bytes of ranges of files, one range after another. The mount must serve its blobs. An administrator can
+        instead read a blob of any mount as it is stored. Errors: NOT_PERMITTED, BLOB_NOT_FOUND,
+        CORRUPTION, OVERLOADED, UNSUPPORTED if this server cannot access the blob store.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

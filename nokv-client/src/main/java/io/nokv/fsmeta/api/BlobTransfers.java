@@ -47,6 +47,15 @@ public interface BlobTransfers {
     void read(String mount, List<Read> reads);
 
     /**
+     * Fills an array with the unverified bytes of a stored blob, if it has all of them. Only for administrators, who need no {@link
+     * MountOption#SERVE_BLOBS}.
+     *
+     * @return the size of the blob with its checksums, or -1 if the store lacks it
+     * @throws NamespaceException UNSUPPORTED if no server can access the store, or if the servers are older than 0.10.0
+     */
+    long readStored(String mount, BlobId blob, long offset, byte[] into);
+
+    /**
      * Stores uploads that the caller has begun, durably.
      *
      * @throws NamespaceException NOT_PERMITTED, BLOB_NOT_FOUND, NO_SPACE; ALREADY_EXISTS if a blob has other bytes

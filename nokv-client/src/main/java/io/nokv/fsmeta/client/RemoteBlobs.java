@@ -9,6 +9,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.nokv.base.net.Watchdog;
+import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.BlobTransfers;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -114,6 +115,41 @@ record RemoteBlobs(ClientConnection connection) implements BlobTransfers {
             }
             at += length;
         }
+    }
+
+    @Override
+    public long readStored(String mount, BlobId blob, long offset, byte[] into) {
+        ReadBlobsRequest request = ReadBlobsRequest.newBuilder().setMount(mount).setStored(ReadBlobsRequest.Stored
+                .newBuilder().setBlob(WireContents.blob(blob)).setOffset(offset).setLength(into.length)).build();
+        return atAnyServer(channel -> {
+            try (Attempt<ReadBlobsRequest, ReadBlobsResponse> attempt = new Attempt<>(channel, Rpc.READ_BLOBS)) {
+                attempt.call.sendMessage(request);
+                attempt.call.halfClose();
+                long size = attempt.receive().getStoredBytes();
+                for (int at = 0; size - offset >= into.length && at < into.length;) {
+                    at += copy(attempt.receive(), blob, into, at);
+                }
+                attempt.awaitEnd();
+                return size;
+            } catch (NamespaceException e) {
+                // Release 0.9.0 sees a request without ranges.
+                throw e.reason() == Reason.INVALID_ARGUMENT && String.valueOf(e.getMessage()).contains("at least one item")
+                        ? new NamespaceException(Reason.UNSUPPORTED, "a server before 0.10.0 cannot send whole blobs", e)
+                        : e;
+            }
+        });
+    }
+
+    /** Returns the number of bytes that a response has. */
+    private static int copy(ReadBlobsResponse response, BlobId blob, byte[] into, int at) {
+        int length = response.getData().size();
+        if (length > 0 && length <= into.length - at) {
+            response.getData().copyTo(into, at);
+            if (response.getCrc32() == WireContents.crc32(into, at, length)) {
+                return length;
+            }
+        }
+        throw new NamespaceException(Reason.IO_ERROR, "the bytes of blob " + blob + " were damaged in transit");
     }
 
     @Override

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class DirectoryStore implements BlobStore {
     /** The JDK copies each transfer through a native buffer of its size, and caches that buffer for the thread. */
     private static final int TRANSFER_BYTES = 256 << 10;
+    private static final int SETGID = 02000;
 
     private final Path root;
     private final Set<Path> durableShards = ConcurrentHashMap.newKeySet();
@@ -56,6 +57,15 @@ public final class DirectoryStore implements BlobStore {
         requireRoot();
         Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
         force(root);
+    }
+
+    /** Closes a directory that is about to receive the bytes of all users. The setgid bit shows that its group is meant to share it. */
+    public void restrict() throws IOException {
+        int mode = (int) Files.getAttribute(root, "unix:mode") & 07777;
+        int restricted = mode & ((mode & SETGID) == 0 ? ~0077 : ~0007);
+        if (restricted != mode) {
+            Files.setAttribute(root, "unix:mode", restricted);
+        }
     }
 
     private static void createDurably(Path directory) throws IOException {

@@ -42,6 +42,12 @@ public final class BlobRights {
         rights.requireAdministrator("move blobs");
     }
 
+    /** Requires the right to read any blob of a mount, whether or not a file has it. */
+    public void requireStored(String mount) {
+        requireMount(mount);
+        rights.requireAdministrator("read stored blobs");
+    }
+
     private void requireServed(NamespaceView latest, String mount) {
         requireMount(mount);
         if (!latest.servesBlobs(mount)) {

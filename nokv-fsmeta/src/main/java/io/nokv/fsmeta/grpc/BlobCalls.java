@@ -19,6 +19,7 @@ import io.nokv.proto.fsmeta.v1.ReadBlobsRequest;
 import io.nokv.proto.fsmeta.v1.ReadBlobsResponse;
 import io.nokv.proto.fsmeta.v1.WriteBlobsRequest;
 import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -119,20 +120,40 @@ record BlobCalls(@Nullable BlobService service, Admission admission, RpcMetrics 
     private static void read(BlobService blobs, ReadBlobsRequest request,
             WatchedClient<ReadBlobsRequest, ReadBlobsResponse> client)
             throws InterruptedException {
+        if (request.hasStored()) {
+            readStored(blobs, request, client);
+            return;
+        }
         requireSizes(request.getRangesList().stream().mapToLong(range -> range.getExtent().getLength()).toArray());
         List<BlobTransfers.Range> ranges = request.getRangesList().stream().map(range -> new BlobTransfers.Range(
                 range.getInode(), range.getVersion(), WireContents.extents(List.of(range.getExtent())).getFirst()))
                 .toList();
         client.awaitEnd();
-        blobs.read(WireRequests.mount(request.getMount()), ranges, bytes -> {
-            int end = bytes.arrayOffset() + bytes.limit();
-            for (int at = bytes.arrayOffset() + bytes.position(); at < end; at += BlobTransfers.MAX_MESSAGE_BYTES) {
-                int length = Math.min(BlobTransfers.MAX_MESSAGE_BYTES, end - at);
-                client.send(ReadBlobsResponse.newBuilder()
-                        .setData(UnsafeByteOperations.unsafeWrap(bytes.array(), at, length))
-                        .setCrc32(WireContents.crc32(bytes.array(), at, length)).build());
-            }
-        });
+        blobs.read(WireRequests.mount(request.getMount()), ranges, bytes -> send(client, bytes));
+    }
+
+    private static void readStored(BlobService blobs, ReadBlobsRequest request,
+            WatchedClient<ReadBlobsRequest, ReadBlobsResponse> client) throws InterruptedException {
+        ReadBlobsRequest.Stored stored = request.getStored();
+        if (request.getRangesCount() > 0 || stored.getOffset() < 0 || stored.getLength() < 0
+                || stored.getLength() > BlobTransfers.MAX_BYTES) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "a read of a stored blob needs no ranges, an offset"
+                    + " that is not negative, and a length from 0 to " + BlobTransfers.MAX_BYTES);
+        }
+        client.awaitEnd();
+        blobs.readStored(WireRequests.mount(request.getMount()), WireContents.blob(stored.getBlob()),
+                stored.getOffset(), stored.getLength(),
+                size -> client.send(ReadBlobsResponse.newBuilder().setStoredBytes(size).build()),
+                bytes -> send(client, bytes));
+    }
+
+    private static void send(WatchedClient<ReadBlobsRequest, ReadBlobsResponse> client, ByteBuffer bytes) {
+        int end = bytes.arrayOffset() + bytes.limit();
+        for (int at = bytes.arrayOffset() + bytes.position(); at < end; at += BlobTransfers.MAX_MESSAGE_BYTES) {
+            int length = Math.min(BlobTransfers.MAX_MESSAGE_BYTES, end - at);
+            client.send(ReadBlobsResponse.newBuilder().setData(UnsafeByteOperations.unsafeWrap(bytes.array(), at, length))
+                    .setCrc32(WireContents.crc32(bytes.array(), at, length)).build());
+        }
     }
 
     private void write(BlobService blobs, WriteBlobsRequest first,

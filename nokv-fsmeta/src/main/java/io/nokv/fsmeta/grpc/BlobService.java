@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.BlobTransfers;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** The server's access to blob stores on behalf of one user. It checks that user's rights. Thread-safe. */
 public interface BlobService {
@@ -25,6 +26,10 @@ public interface BlobService {
 
     /** Passes the bytes of each range to {@code client}. They are valid only during that call. */
     void read(String mount, List<BlobTransfers.Range> ranges, Consumer<ByteBuffer> client) throws InterruptedException;
+
+    /** Implements {@link BlobTransfers#readStored}. It passes the blob's size to {@code size}, and then any bytes to {@code client}. */
+    void readStored(String mount, BlobId blob, long offset, int length, LongConsumer size, Consumer<ByteBuffer> client)
+            throws InterruptedException;
 
     /** Receives blobs, and stores them durably. */
     void write(String mount, List<Upload> uploads, Sender client) throws InterruptedException;

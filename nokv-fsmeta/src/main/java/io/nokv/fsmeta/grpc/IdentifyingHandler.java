@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.grpc;
 
+import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -7,6 +8,7 @@ import io.grpc.ServerCallHandler;
 import io.nokv.base.login.FailedLogins;
 import io.nokv.base.system.ClientListener;
 import io.nokv.base.system.DescriptorBudget;
+import io.nokv.base.system.LocalPeer;
 import io.nokv.fsmeta.api.Authenticator;
 import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.CommonName;
@@ -18,14 +20,18 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import javax.net.ssl.SSLSession;
 
 /** Finds out whose a call is and hands it to the handler for that user. */
 final class IdentifyingHandler<Q, R> implements ServerCallHandler<Q, R> {
     private static final Metadata.Key<String> AUTHORIZATION = Metadata.Key.of("authorization",
             Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final Attributes.Key<LocalPeer> PEER = Attributes.Key.create("nokv-local-peer");
 
     private final Authenticator authenticator;
     private final Function<String, ServerCallHandler<Q, R>> handlers;
@@ -80,12 +86,19 @@ final class IdentifyingHandler<Q, R> implements ServerCallHandler<Q, R> {
         return new ServerCall.Listener<>() {};
     }
 
+    /** Adds what the calls of a connection share. */
+    static Attributes.Builder identifiable(Attributes connection) {
+        return connection.toBuilder().set(PEER, new LocalPeer(connection.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR),
+                connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+    }
+
     private static Caller caller(ServerCall<?, ?> call, Metadata headers) {
         SSLSession tls = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         SocketAddress from = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
         boolean local = from instanceof InetSocketAddress peer && peer.getAddress().isLoopbackAddress();
         return new Caller(tls != null || local, tls == null ? null : CommonName.of(tls), headers.get(AUTHORIZATION),
-                FailedLogins.addressOf(from));
+                FailedLogins.addressOf(from),
+                Objects.<LongSupplier>requireNonNullElse(call.getAttributes().get(PEER), () -> LocalPeer.UNKNOWN));
     }
 
     /** Keeps what is told of a call until it is known whose it is. */

@@ -130,6 +130,7 @@ public final class GrpcNet implements Net, AutoCloseable {
                 .addService(ServerServiceDefinition.builder(RaftTransportGrpc.SERVICE_NAME)
                         .addMethod(Carry.METHOD, new CarryHandler(this)).build());
         others.forEach(builder::addService);
+        credentials.guard().accept(builder);
         try {
             server = builder.build().start();
         } catch (IOException e) {

@@ -6,8 +6,10 @@ import io.nokv.base.system.SystemClock;
 import io.nokv.content.s3.S3Settings;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.BlobMove;
+import io.nokv.fsmeta.api.BlobTransfers;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.server.blobs.BlobBytes;
 import io.nokv.server.blobs.BlobCopier;
 import io.nokv.server.blobs.BlobSet;
@@ -152,10 +154,25 @@ final class BlobBackup implements BlobCopier.Sink {
                     e.addSuppressed(withDefaults);
                 }
             }
-            throw new NokvException(e.code(), "cannot back up the blobs of mount " + mount + ": " + e.getMessage()
-                    + ". A backup with blobs needs direct access to the store; to omit them, use --no-blobs or \"backup.blobs\"",
-                    e);
+            return throughServer(mount, e);
         }
+    }
+
+    /** Opens a store that this process cannot access. */
+    private OpenStore throughServer(String mount, NokvException direct) {
+        String reason = direct.getMessage();
+        BlobTransfers server = namespace.contents().transfers();
+        if (server != null && !namespace.mount(mount).storage().blobStore().isEmpty()) {
+            try {
+                // Any id shows whether a server can read the store.
+                server.readStored(mount, new BlobId(0, 1), 0, new byte[0]);
+                return OpenStore.throughServer(namespace, mount, server);
+            } catch (NamespaceException e) {
+                reason += "; " + e.getMessage();
+            }
+        }
+        throw new NokvException(direct.code(), "cannot back up the blobs of mount " + mount + ": " + reason
+                + ". To omit them, use --no-blobs or \"backup.blobs\"", direct);
     }
 
     private void addToIndex(BlobId blob) {

@@ -54,9 +54,23 @@ public record RestorePoint(Backup backup, @Nullable Rewind rewind, List<String> 
      * Selects a backup by its name, or else the one with the newest state.
      *
      * @throws NokvException INVALID_ARGUMENT without a name, unless all backups are known to be of one database. After a lost disk, the newest can be
-     *         that of the empty database which took its place
+     *         that of the empty database which took its place. Also if the newest backup omits the blobs that an earlier one includes
      */
     public static RestorePoint of(BackupDirectory backups, @Nullable String name) {
+        RestorePoint point = ofOneDatabase(backups, name);
+        if (name == null && !point.backup.includesBlobs()) {
+            BackupInventory.read(backups).newestOfEachDatabase(BackupInventory.Entry::includesBlobs).stream().findAny()
+                    .ifPresent(complete -> {
+                        throw NokvException.invalid("the newest backup " + point.backup.name()
+                                + " omits the blobs, which the backup " + complete.name()
+                                + " includes; nothing was restored; choose one with --backup");
+                    });
+        }
+        return point;
+    }
+
+    /** Selects a backup as {@link #of} does, whether or not it includes blobs. */
+    static RestorePoint ofOneDatabase(BackupDirectory backups, @Nullable String name) {
         Backup backup = backups.find(name);
         if (name == null && backups.names().size() > 1) {
             BackupInventory inventory = BackupInventory.read(backups);
@@ -74,7 +88,7 @@ public record RestorePoint(Backup backup, @Nullable Rewind rewind, List<String> 
     }
 
     /**
-     * Selects the first backup that covers a time. It has lost the fewest of the snapshots that existed then.
+     * Selects the first backup that covers a time, and prefers those with blobs. It has lost the fewest of the snapshots that existed then.
      *
      * @param name the only backup to consider, or null
      * @throws NokvException INVALID_ARGUMENT, naming the covered ranges, if none covers the time; or if backups of several databases may do so
@@ -139,7 +153,8 @@ public record RestorePoint(Backup backup, @Nullable Rewind rewind, List<String> 
             requireChoice("backups of several databases, or of a database and its restored copy, cover " + moment,
                     List.copyOf(byDatabase.values()), inventory);
         }
-        Backup backup = backups.read(covering.getFirst().name());
+        Backup backup = backups.read(covering.stream().filter(BackupInventory.Entry::includesBlobs).findFirst()
+                .orElse(covering.getFirst()).name());
         List<String> warnings = new ArrayList<>();
         return new RestorePoint(backup,
                 version.value() < backup.version() ? rewind(backups, backup, version, warnings) : null, warnings);

@@ -21,20 +21,34 @@ public final class SnapshotBackups {
 
     /**
      * Returns the backups in which a mount has a snapshot with this label or version, newest first. It skips a backup that has no further such
-     * snapshot, and reads the backups lazily.
+     * snapshot, and reads the backups lazily. A backup without blobs gives way to one with blobs and the same snapshots.
      *
      * @param name the only backup to consider, or null
-     * @throws NokvException INVALID_ARGUMENT as {@link RestorePoint#of} does
+     * @throws NokvException INVALID_ARGUMENT as {@link RestorePoint#ofOneDatabase} does
      */
     public static Iterator<RestorePoint> containing(BackupDirectory backups, @Nullable String name, String mount,
             String snapshot) {
-        Backup chosen = RestorePoint.of(backups, name).backup();
+        Backup chosen = RestorePoint.ofOneDatabase(backups, name).backup();
         Set<Long> seen = new HashSet<>();
         return (name == null ? backups.names().reversed().stream().map(backups::read) : Stream.of(chosen))
-                .filter(backup -> {
-                    try (BackupCatalog catalog = backups.catalog(backup)) {
-                        return seen.addAll(catalog.snapshotVersions(mount, snapshot));
-                    }
-                }).map(backup -> new RestorePoint(backup, null, List.of())).iterator();
+                .filter(backup -> seen.addAll(versions(backups, backup, mount, snapshot)))
+                .map(backup -> name == null ? withBlobs(backups, backup, mount, snapshot) : backup)
+                .map(backup -> new RestorePoint(backup, null, List.of())).iterator();
+    }
+
+    private static Backup withBlobs(BackupDirectory backups, Backup found, String mount, String snapshot) {
+        if (found.includesBlobs()) {
+            return found;
+        }
+        Set<Long> wanted = versions(backups, found, mount, snapshot);
+        return backups.names().reversed().stream().map(backups::read)
+                .filter(other -> other.includesBlobs() && versions(backups, other, mount, snapshot).equals(wanted))
+                .findFirst().orElse(found);
+    }
+
+    private static Set<Long> versions(BackupDirectory backups, Backup backup, String mount, String snapshot) {
+        try (BackupCatalog catalog = backups.catalog(backup)) {
+            return Set.copyOf(catalog.snapshotVersions(mount, snapshot));
+        }
     }
 }

@@ -16,6 +16,7 @@ import io.nokv.content.store.DirectoryStore;
 import io.nokv.content.store.S3Store;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.BlobMove.Store;
+import io.nokv.fsmeta.api.BlobTransfers;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.s3.S3Connection;
@@ -45,7 +46,6 @@ public final class OpenStore implements AutoCloseable {
     /** Follows the owner in the mark of a deleted source. The lines of the target's address come next. */
     private static final String MOVED = ", which has moved to ";
     private static final String MOVE_NOTE = "move-target";
-    private static final int SETGID = 02000;
     private static final int MAX_FORWARDS = 100;
     private static final int DELETE_BATCH = 1_000;
 
@@ -69,6 +69,18 @@ public final class OpenStore implements AutoCloseable {
             throw failure(e);
         }
         store = clients == null ? new DirectoryStore(directory(address.url())) : new S3Store(clients, address.url());
+    }
+
+    private OpenStore(Store address, BlobStore store) {
+        this.address = address;
+        this.settings = S3Settings.DEFAULT;
+        this.clients = null;
+        this.store = store;
+    }
+
+    /** Opens the store of a mount for reading its blobs through the server, as an administrator. */
+    public static OpenStore throughServer(Namespace namespace, String mount, BlobTransfers server) {
+        return new OpenStore(Store.of(namespace.mount(mount).storage()), new ServerStore(server, mount));
     }
 
     /** Opens the recorded store of a mount, and verifies that it is the mount's, and no copy of the server's directory. */
@@ -208,21 +220,12 @@ public final class OpenStore implements AutoCloseable {
         create();
         String before = mark();
         if (before == null || isForward(before, owner)) {
-            run(this::restrict);
+            if (store instanceof DirectoryStore directory) {
+                run(directory::restrict);
+            }
             run(() -> store.claim(owner, before != null));
         }
         requireOwner(owner);
-    }
-
-    /** Closes a directory that is about to receive the bytes of all users. The setgid bit shows that its group is meant to share it. */
-    private void restrict() throws IOException {
-        if (store instanceof DirectoryStore directory) {
-            int mode = (int) Files.getAttribute(directory.root(), "unix:mode") & 07777;
-            int restricted = mode & ((mode & SETGID) == 0 ? ~0077 : ~0007);
-            if (restricted != mode) {
-                Files.setAttribute(directory.root(), "unix:mode", restricted);
-            }
-        }
     }
 
     public void requireOwner(String owner) {

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
 /** The transfers of one user. Each checks the user's rights before it takes memory or contacts a store. */
@@ -46,6 +47,26 @@ record UserTransfers(BlobServer server, String user, BlobRights rights) implemen
                     .toList())) {
                 client.accept(bytes);
                 blobs.recycle(bytes);
+            }
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public void readStored(String mount, BlobId blob, long offset, int length, LongConsumer size,
+            Consumer<ByteBuffer> client) throws InterruptedException {
+        rights.requireStored(mount);
+        try (var _ = server.memory.reserve(user, length)) {
+            BlobStore store = accessible(mount);
+            long stored = run(() -> store.size(blob));
+            size.accept(stored);
+            if (length > 0 && stored >= 0 && stored - offset >= length) {
+                client.accept(run(() -> {
+                    byte[] bytes = new byte[length];
+                    store.read(blob, offset, bytes);
+                    return ByteBuffer.wrap(bytes);
+                }));
             }
         } catch (IOException e) {
             throw failure(e);

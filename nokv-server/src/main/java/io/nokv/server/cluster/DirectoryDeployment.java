@@ -7,6 +7,7 @@ import io.nokv.base.system.SystemClock;
 import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.FreeSpaceProbe;
+import io.nokv.server.database.LostDirectory;
 import io.nokv.server.standalone.StandaloneDatabase;
 import io.nokv.server.supervisor.Deployment;
 import io.nokv.server.supervisor.OpenDatabase;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The deployment on a data directory: a single server or a cluster node, as the directory and the configuration say. The database is reopened when a
- * single server {@linkplain ClusterConversion becomes a node}, and when space is free again after the log had reached the end of the disk.
+ * single server {@linkplain ClusterConversion becomes a node}, and when space is free again after the log had reached the end of the disk. The server
+ * ends when its directory is lost.
  */
 public final class DirectoryDeployment implements Deployment {
     private static final System.Logger LOG = System.getLogger(DirectoryDeployment.class.getName());
@@ -26,6 +28,8 @@ public final class DirectoryDeployment implements Deployment {
     /** The address for other nodes that a conversion has requested. */
     private @Nullable String requestedAddress;
     private @Nullable OpenDatabase database;
+    private @Nullable LostDirectory watched;
+    private boolean isLost;
     private boolean waitsForSpace;
 
     private DirectoryDeployment(Clock clock) {
@@ -44,11 +48,18 @@ public final class DirectoryDeployment implements Deployment {
 
     @Override
     public OpenDatabase open(ServerSupervisor server) {
+        if (watched != null && isLost) {
+            throw watched.failure();
+        }
         if (waitsForSpace && !hasSpace(server)) {
             throw new NokvException(FailureCode.NO_SPACE, "cannot write to " + server.directory());
         }
         waitsForSpace = false;
         NokvConfig config = server.config().withCluster(server.config().cluster().with(requestedAddress, null));
+        // A node that joins gets its rows from the others.
+        if (config.cluster().join().isEmpty() && config.cluster().members().size() <= 1) {
+            LostDirectory.requireNotEmptied(server.directory());
+        }
         if (ClusterNode.isNode(server.directory(), config)) {
             database = NodeDatabase.open(server, config, clock, false);
         } else if (config.cluster().isGateway() || config.cluster().isStore()) {
@@ -57,11 +68,16 @@ public final class DirectoryDeployment implements Deployment {
         } else {
             database = StandaloneDatabase.open(server);
         }
+        watched = LostDirectory.watch(server.directory());
         return database;
     }
 
     @Override
     public boolean needsReopening(ServerSupervisor server) {
+        isLost = watched != null && watched.isLost();
+        if (isLost) {
+            return true;
+        }
         if (database instanceof StandaloneDatabase && acceptsConversion(server)) {
             LOG.log(Level.INFO,
                     "reopening the database as the first node of a cluster; other nodes can reach it at {0}",

@@ -40,6 +40,7 @@ import io.nokv.raft.store.RaftStoreOptions;
 import io.nokv.raft.store.RegionStatus;
 import io.nokv.raft.transport.GrpcNetOptions;
 import io.nokv.raft.transport.StoreCredentials;
+import io.nokv.server.access.NodePortGuard;
 import io.nokv.server.cluster.admin.ClusterService;
 import io.nokv.server.cluster.admin.ClusterTopology;
 import io.nokv.server.cluster.admin.CoordinatorMetrics;
@@ -395,7 +396,8 @@ final class NodeDatabase implements OpenDatabase {
             InetSocketAddress own = ClusterSection.parse("cluster.address", runtime.membership().address());
             ServerTls tls = server.tls();
             raft.listen(id, GrpcNetOptions.of("nokv").withAddress(own.getHostString(), own.getPort()),
-                    tls == null ? StoreCredentials.none() : tls.nodes(), runtime.membership(),
+                    tls == null ? StoreCredentials.none().guardedBy(NodePortGuard.of(config)) : tls.nodes(),
+                    runtime.membership(),
                     nodes.guard(RaftAdminService.of(runtime::store), service.bindService(), rootEvents.bindService(),
                             passedCalls.service(), calls.service(runtime.membership()::id, runtime::handle)));
         }

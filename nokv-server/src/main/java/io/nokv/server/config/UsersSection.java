@@ -12,9 +12,11 @@ import java.util.TreeMap;
  * @param maxStatementMillis A time limit that clients cannot raise ({@code 57014}). It applies to each statement, and in {@code COPY FROM}
  *     to each batch of up to 500 rows.
  * @param byName Overrides for individual users.
+ * @param localGroup A group of the machine whose accounts have full access while the database has no users, like the server's own account
+ *     and root.
  */
 public record UsersSection(Integer maxConnections, Integer maxRequestsPerSecond, Integer maxWatches,
-        Integer maxStatementMillis, Map<String, Quota> byName) {
+        Integer maxStatementMillis, Map<String, Quota> byName, String localGroup) {
     static final Bounds MAX_CONNECTIONS = new Bounds("users.maxConnections", 0, 0, 100_000);
     static final Bounds MAX_REQUESTS_PER_SECOND = new Bounds("users.maxRequestsPerSecond", 0, 0, 10_000_000);
     static final Bounds MAX_WATCHES = new Bounds("users.maxWatches", 0, 0, 10_000);
@@ -30,6 +32,13 @@ public record UsersSection(Integer maxConnections, Integer maxRequestsPerSecond,
         maxWatches = MAX_WATCHES.of(maxWatches);
         maxStatementMillis = MAX_STATEMENT_MILLIS.of(maxStatementMillis);
         byName = byName == null ? Map.of() : new TreeMap<>(byName);
+        localGroup = localGroup == null ? "" : localGroup;
+    }
+
+    /** Creates the section without a local group. */
+    public UsersSection(Integer maxConnections, Integer maxRequestsPerSecond, Integer maxWatches,
+            Integer maxStatementMillis, Map<String, Quota> byName) {
+        this(maxConnections, maxRequestsPerSecond, maxWatches, maxStatementMillis, byName, null);
     }
 
     /** No limits. */

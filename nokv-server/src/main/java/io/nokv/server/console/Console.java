@@ -210,8 +210,7 @@ public final class Console implements Pages, AutoCloseable {
             return new Visitor(clients, clients.logins().user(caller), false);
         }
         try {
-            String user = clients.logins().user(
-                    new Caller(caller.confidential(), caller.certified(), stored.authorization(), caller.address()));
+            String user = clients.logins().user(caller.withAuthorization(stored.authorization()));
             if (Principals.id(user) != stored.userId()) {
                 throw new NamespaceException(Reason.NOT_AUTHENTICATED, "the user has been dropped; sign in again");
             }

@@ -72,6 +72,8 @@ public final class BlobDirectories {
             store.create();
             if (isPrivate) {
                 store.makePrivate();
+            } else {
+                store.restrict();
             }
             store.claim(owner, false);
             return store.root().toString();

@@ -16,6 +16,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.nokv.base.login.FailedLogins;
 import io.nokv.base.system.DescriptorBudget;
+import io.nokv.base.system.LocalPeer;
 import io.nokv.base.system.WatchedExchanges;
 import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.CommonName;
@@ -35,7 +36,8 @@ import javax.net.ssl.SSLSession;
 public final class OperatorEndpoint implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(OperatorEndpoint.class.getName());
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
-    private static final Caller ANYBODY = new Caller(true, null, null);
+    /** A caller who needs no login if any caller does. */
+    private static final Caller ROOT = new Caller(true, null, null, "unknown", () -> 0);
     private static final int BACKLOG = 64;
 
     /** The limits of the JDK's server, which reads them once. */
@@ -205,13 +207,14 @@ public final class OperatorEndpoint implements AutoCloseable {
         return new Caller(session != null || exchange.getRemoteAddress().getAddress().isLoopbackAddress(),
                 session != null && tls.isKnown() != null && tls.isKnown().test(session) ? CommonName.of(session) : null,
                 exchange.getRequestHeaders().getFirst("Authorization"),
-                FailedLogins.addressOf(exchange.getRemoteAddress()));
+                FailedLogins.addressOf(exchange.getRemoteAddress()),
+                new LocalPeer(exchange.getLocalAddress(), exchange.getRemoteAddress()));
     }
 
     /** Whether the site that a browser shows is another one, where nobody is asked for a password. With TLS no certificate names that site. */
     private boolean isMisled(HttpExchange exchange) {
         return tls == null && !OwnNames.has(exchange.getRequestHeaders().getFirst("Host"), host)
-                && mayAdminister.test(ANYBODY);
+                && mayAdminister.test(ROOT);
     }
 
     private static HttpAnswer misled() {

@@ -33,15 +33,16 @@ final class PeerPort implements AutoCloseable {
                 this::reloadUsers, GrpcServerOptions.defaults(), memory);
         InetSocketAddress address = options.address();
         try {
-            this.server = NettyServerBuilder
+            NettyServerBuilder builder = NettyServerBuilder
                     .forAddress(new InetSocketAddress(address.getHostString(), address.getPort()), options.accepting())
                     .directExecutor()
                     .addService(ServerInterceptors.intercept(calls.service(),
                             ServerIdHeader.require(this::id)))
                     .addService(ServerInterceptors.intercept(
                             RowLockCalls.service(() -> served().executor.rowLocks()),
-                            ServerIdHeader.require(this::id)))
-                    .build().start();
+                            ServerIdHeader.require(this::id)));
+            options.guard().accept(builder);
+            this.server = builder.build().start();
         } catch (IOException e) {
             calls.close();
             throw new NokvException(FailureCode.IO_ERROR, "cannot listen for the other active servers on "

@@ -12,6 +12,7 @@ import io.nokv.fsmeta.grpc.FsmetaGrpcServer;
 import io.nokv.fsmeta.grpc.GrpcServerOptions;
 import io.nokv.fsmeta.grpc.RpcStats;
 import io.nokv.server.access.AccessKeyLogins;
+import io.nokv.server.access.LocalLogins;
 import io.nokv.server.access.LoggedLogins;
 import io.nokv.server.access.Logins;
 import io.nokv.server.access.UserQuotas;
@@ -113,7 +114,7 @@ public final class ClientServers {
     private void open(NokvConfig config, ServerTls tls) {
         slow = SlowOperations.start(config.log().slowMillis(), database.namespace());
         access = new AccessControl(database.namespace(), !Exposure.needsUsers(config));
-        logins = new Logins(access, database.namespace().users());
+        logins = LocalLogins.around(new Logins(access, database.namespace().users()), access::isOpen, config);
         if (!config.tokens().issuers().isEmpty()) {
             logins = new TokenLogins(logins, database.namespace().users(), config.tokens(), database.ports().clock());
         }

@@ -166,4 +166,9 @@ public final class TokenLogins implements Authenticator {
     public PasswordExchange exchange(String user) {
         return others.exchange(user);
     }
+
+    @Override
+    public PasswordExchange exchange(String user, Caller caller) {
+        return others.exchange(user, caller);
+    }
 }

@@ -28,6 +28,7 @@ import io.nokv.base.memory.Reservation;
 import io.nokv.base.release.ProductRelease;
 import io.nokv.base.system.ClientListener;
 import io.nokv.base.system.DescriptorBudget;
+import io.nokv.base.system.LocalPeer;
 import io.nokv.fsmeta.api.Authenticator;
 import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.CommonName;
@@ -260,7 +261,8 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
         SslHandler tls = ctx.pipeline().get(SslHandler.class);
         boolean local = ((InetSocketAddress) ctx.channel().remoteAddress()).getAddress().isLoopbackAddress();
         return new Caller(tls != null || local, tls == null ? null : CommonName.of(tls.engine().getSession()),
-                headers.get(HttpHeaderNames.AUTHORIZATION), FailedLogins.addressOf(ctx.channel().remoteAddress()));
+                headers.get(HttpHeaderNames.AUTHORIZATION), FailedLogins.addressOf(ctx.channel().remoteAddress()),
+                new LocalPeer(ctx.channel().localAddress(), ctx.channel().remoteAddress()));
     }
 
     /** One of the two messages of a login; the users may have to be read for it. */

@@ -12,6 +12,7 @@ import io.nokv.base.login.FailedLogins;
 import io.nokv.base.memory.Reservation;
 import io.nokv.base.system.ClientListener;
 import io.nokv.base.system.DescriptorBudget;
+import io.nokv.base.system.LocalPeer;
 import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.CommonName;
 import io.nokv.sql.api.Backend;
@@ -265,7 +266,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
         SslHandler tls = ctx.pipeline().get(SslHandler.class);
         boolean local = ((InetSocketAddress) ctx.channel().remoteAddress()).getAddress().isLoopbackAddress();
         return new Caller(tls != null || local, tls == null ? null : CommonName.of(tls.engine().getSession()), null,
-                FailedLogins.addressOf(ctx.channel().remoteAddress()));
+                FailedLogins.addressOf(ctx.channel().remoteAddress()),
+                new LocalPeer(ctx.channel().localAddress(), ctx.channel().remoteAddress()));
     }
 
     // ---- the queue --------------------------------------------------------------------------------------------

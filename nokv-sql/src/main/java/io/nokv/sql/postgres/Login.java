@@ -116,8 +116,7 @@ final class Login {
     /** The next message of a login with a password or a token. */
     void answer(byte[] message) {
         if (tokenHolder != null) {
-            principal = authenticator.user(new Caller(tokenHolder.confidential(), tokenHolder.certified(),
-                    "Bearer " + new MessageReader(message).text(), tokenHolder.address()));
+            principal = authenticator.user(tokenHolder.withAuthorization("Bearer " + new MessageReader(message).text()));
             return;
         }
         String text;

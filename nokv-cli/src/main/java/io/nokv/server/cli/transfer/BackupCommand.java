@@ -80,7 +80,7 @@ public final class BackupCommand implements Callable<Integer> {
             + "0 for no hold. Default: 30d, or until the backup has copied all its blobs.")
     private Long holdFor;
 
-    @Option(names = "--blobs", description = "Includes the blobs, and copies those that the destination lacks. It needs direct access to the blob stores. Exits with 1 if some "
+    @Option(names = "--blobs", description = "Includes the blobs, and copies those that the destination lacks. Without direct access to a blob store, it reads through the server. Exits with 1 if some "
             + "are missing or damaged there. Default: \"backup.blobs\" of the configuration, or else on if the server stores any blobs.")
     private boolean withBlobs;
 

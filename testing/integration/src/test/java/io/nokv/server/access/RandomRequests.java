@@ -186,6 +186,9 @@ final class RandomRequests {
                         .forEach(name -> request.clearField(type.findFieldByName(name)));
                 yield request.build();
             }
+            // A read has either ranges or a stored blob.
+            case "ReadBlobsRequest" -> fieldByField(type, arguments).toBuilder()
+                    .clearField(type.findFieldByName(arguments.oneIn(4) ? "ranges" : "stored")).build();
             case "ListPathRequest" -> RandomPaths.listing(arguments);
             // A patch has either a base version or a lineage.
             case "PatchAttempt" -> {

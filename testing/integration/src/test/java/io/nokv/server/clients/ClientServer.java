@@ -1,7 +1,9 @@
 package io.nokv.server.clients;
 
 import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.config.NokvConfig;
 import io.nokv.server.testing.LocalServer;
+import io.nokv.server.tls.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +14,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -27,11 +30,25 @@ final class ClientServer implements BeforeEachCallback {
     static final String ENDLESS = "SELECT count(*) FROM generate_series(1, 1000000000000000)";
     static final String WRITTEN = "SELECT name FROM entries WHERE parent = INODE_OF('/out') ORDER BY name";
 
+    private final NokvConfig config;
     private LocalServer server;
+
+    ClientServer() {
+        this(LocalServer.config());
+    }
+
+    private ClientServer(NokvConfig config) {
+        this.config = config;
+    }
+
+    /** Returns a second server, which accepts only TLS. */
+    static ClientServer withTls() {
+        return new ClientServer(LocalServer.config().withTls(Certificates.of("server")));
+    }
 
     @Override
     public void beforeEach(ExtensionContext context) throws SQLException {
-        server = LocalServer.shared(context, ClientServer.class, LocalServer.config(), this::setUp);
+        server = LocalServer.shared(context, ClientServer.class, config, this::setUp);
         try (Connection ada = connect("ada")) {
             execute(ada, "DELETE FROM entries WHERE parent = INODE_OF('/out')");
         }
@@ -67,8 +84,13 @@ final class ClientServer implements BeforeEachCallback {
 
     /** Returns the variables with which libpq and its relatives connect as ada. */
     Map<String, String> environment() {
-        return Map.of("PGHOST", "127.0.0.1", "PGPORT", port(), "PGUSER", "ada", "PGPASSWORD", PASSWORD, "PGDATABASE",
-                "default", "TZ", "UTC");
+        Map<String, String> variables = new HashMap<>(Map.of("PGHOST", "127.0.0.1", "PGPORT", port(), "PGUSER", "ada",
+                "PGPASSWORD", PASSWORD, "PGDATABASE", "default", "TZ", "UTC"));
+        if (config.tls().isOn()) {
+            variables.putAll(Map.of("PGSSLMODE", "require", "PGSSL", "require", "NODE_EXTRA_CA_CERTS",
+                    Certificates.file("ca.crt").toString()));
+        }
+        return variables;
     }
 
     /** Returns the URL for pgJDBC. Its timeouts are off, because the machine may be overloaded. */

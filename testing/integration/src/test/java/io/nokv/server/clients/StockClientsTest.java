@@ -21,20 +21,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag(Tier.SYSTEM)
 class StockClientsTest {
     @RegisterExtension
-    static final ClientServer SERVER = new ClientServer();
+    final ClientServer server = newServer();
 
     private static final String SCRIPTS = "testing/integration/src/test/resources/io/nokv/server/clients/";
     private static final String ALL_STEPS = "connect pool reflect read write savepoint typo cancel";
     private static final String WITHOUT_POOL = "connect reflect read write savepoint typo cancel";
     private static final String PSQL_STEPS = "connect reflect describe_tables complete read write savepoint typo cancel";
 
-    private static void run(String steps, String interpreter, String script, String... arguments)
+    ClientServer newServer() {
+        return new ClientServer();
+    }
+
+    final void run(String steps, String interpreter, String script, String... arguments)
             throws InterruptedException {
         List<String> command = new ArrayList<>(List.of(interpreter, SCRIPTS + script));
         command.addAll(List.of(arguments));
         String expected = Arrays.stream(steps.split(" ", -1)).map(step -> step + " ok\n").collect(Collectors.joining());
         assertEquals(new Programs.Ended(0, expected),
-                Programs.run(SERVER.environment(), command.toArray(String[]::new)));
+                Programs.run(server.environment(), command.toArray(String[]::new)));
     }
 
     /** Returns a program of a conda-forge environment that {@code build-tools/install-test-clients --all} creates. */
@@ -44,7 +48,7 @@ class StockClientsTest {
         return Programs.installed(environment + "/bin/" + program).toString();
     }
 
-    private static String node(String module) throws InterruptedException {
+    static String node(String module) throws InterruptedException {
         Programs.require("Node.js with " + module, "node", "-e", "require.resolve('" + module + "')");
         return "node";
     }

@@ -100,7 +100,7 @@ class PostgresUpgradeTest {
 
     private Database open(PostgresAddress address, boolean active) {
         PeerOptions peers = new PeerOptions(InetSocketAddress.createUnresolved("127.0.0.1", 0),
-                InsecureServerCredentials.create(), InsecureChannelCredentials.create(), true);
+                InsecureServerCredentials.create(), InsecureChannelCredentials.create(), true, _ -> {});
         return active
                 ? PostgresDatabases.join(new PostgresStore(address, null), directory, options(), peers, _ -> {})
                 : open(address);

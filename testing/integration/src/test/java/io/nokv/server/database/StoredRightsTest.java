@@ -134,7 +134,7 @@ class StoredRightsTest {
         postgres.execute(address.database(), "UPDATE nokv.store SET until = now()");
         PostgresStore store = new PostgresStore(address, null);
         PeerOptions peers = new PeerOptions(InetSocketAddress.createUnresolved("127.0.0.1", 0),
-                InsecureServerCredentials.create(), InsecureChannelCredentials.create(), true);
+                InsecureServerCredentials.create(), InsecureChannelCredentials.create(), true, _ -> {});
         try (Database database = active
                 ? PostgresDatabases.join(store, directory, OPTIONS, peers, _ -> {})
                 : PostgresDatabases.open(store, directory, OPTIONS, _ -> {})) {

@@ -29,14 +29,20 @@ final class PackagedServerTest {
             host.runAsRoot(
                     """
                             getent passwd nokv || { echo nokv:x:60999:60999::/var/lib/nokv:/bin/false >> /etc/passwd; echo nokv:x:60999: >> /etc/group; }
+                            echo nokv-users:x:60998: >> /etc/group
                             install -D -m 644 packaged.json /etc/nokv/nokv.json
                             """
                             + Files.readAllLines(PACKAGE.resolve("debian/postinst")).stream()
                                     .filter(line -> line.contains("install -d ")).collect(Collectors.joining("\n")));
             assertContains("not running", host.attempt("nokv status").out());
-            host.startAsRoot(
-                    "cd /var/lib/nokv; setpriv --reuid nokv --regid nokv --clear-groups nokv server --config /etc/nokv/nokv.json")
+            String environment = Files.readAllLines(PACKAGE.resolve("debian/nokv.service")).stream()
+                    .filter(line -> line.startsWith("Environment=")).map(line -> line.replace("Environment=", ""))
+                    .collect(Collectors.joining(" "));
+            host.startAsRoot("cd /var/lib/nokv; " + environment
+                    + " setpriv --reuid nokv --regid nokv --clear-groups nokv server --config /etc/nokv/nokv.json")
                     .readyLine();
+            assertContains("group nokv-users", host.attempt("nokv mount list --addr 127.0.0.1:8090").err());
+            host.runAsRoot("sed -i '/^nokv-users:/s/$/ada/' /etc/group");
             assertAll(() -> {
                 for (String status : List.of("nokv status", "nokv status --config /etc/nokv/nokv.json")) {
                     assertContains("set NOKV_URL=nokv://127.0.0.1:8090", host.attempt(status).out());

@@ -8,6 +8,8 @@ import urllib.parse
 
 URL = "postgresql://{}:{}@{}:{}/{}".format(
     *(urllib.parse.quote(os.environ[name]) for name in ("PGUSER", "PGPASSWORD", "PGHOST", "PGPORT", "PGDATABASE")))
+SSLMODE = os.environ.get("PGSSLMODE")
+URL += f"?sslmode={SSLMODE}" if SSLMODE else ""
 ENDLESS = "SELECT count(*) FROM generate_series(1, 1000000000000000)"
 TYPO = "SELECT nickname FROM entries"
 WRITTEN = "SELECT name FROM entries WHERE parent = INODE_OF('/out') ORDER BY name"

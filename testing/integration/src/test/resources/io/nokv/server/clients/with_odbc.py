@@ -6,6 +6,7 @@ from steps import *
 
 SOURCE = ("Driver={driver};Server={PGHOST};Port={PGPORT};Database={PGDATABASE};Uid={PGUSER};Pwd={PGPASSWORD}"
           .format(driver=sys.prefix + "/lib/psqlodbcw.so", **os.environ))
+SOURCE += ";SSLmode=" + os.environ.get("PGSSLMODE", "disable")
 connection = pyodbc.connect(SOURCE)
 
 
