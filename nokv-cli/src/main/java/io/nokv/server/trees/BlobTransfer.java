@@ -17,6 +17,7 @@ import io.nokv.fsmeta.api.Uploads;
 import io.nokv.server.backup.BackupMount;
 import io.nokv.server.blobs.MountBlobs;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * A backup's included blobs are copied instead if the target database does not have all of them intact, or the target mount uses another store. Used once.
  */
 final class BlobTransfer implements AutoCloseable {
+    private static final int MAX_REMEMBERED_FILES = 200_000;
+
     private final BackupMount source;
     private final RestoreTarget target;
     private final String owner;
@@ -42,6 +45,9 @@ final class BlobTransfer implements AutoCloseable {
     private final @Nullable BlobPresence presence;
     /** One extent of each blob. */
     private final Map<BlobId, Extent> batch = new LinkedHashMap<>();
+    /** The uploaded extents, by those of the backup. */
+    private final Map<List<Extent>, List<Extent>> copied = new HashMap<>();
+    private boolean remembersCopies;
     private boolean hasBlobs;
     /** Whether the target should get copies of the included blobs. */
     private boolean wantsCopies;
@@ -185,7 +191,20 @@ final class BlobTransfer implements AutoCloseable {
 
     /** Returns the content to give to a restored file, and uploads its bytes if necessary. Call it after {@link #adopt}. */
     Content inTarget(Content content) {
-        return copies == null ? content : copies.copy(content);
+        if (copies == null || content.extents().isEmpty()) {
+            return content;
+        }
+        List<Extent> known = copied.get(content.extents());
+        Content copy = known != null ? content.withExtents(known) : copies.copy(content);
+        if (remembersCopies && copied.size() < MAX_REMEMBERED_FILES) {
+            copied.put(content.extents(), copy.extents());
+        }
+        return copy;
+    }
+
+    /** Makes {@link #inTarget} upload a file once if several trees have it. */
+    void rememberCopies() {
+        remembersCopies = true;
     }
 
     @Override
@@ -211,8 +230,11 @@ final class BlobTransfer implements AutoCloseable {
 
     private void flush(Consumer<List<BlobId>> action) {
         if (!batch.isEmpty()) {
-            action.accept(List.copyOf(batch.keySet()));
-            batch.clear();
+            try {
+                action.accept(List.copyOf(batch.keySet()));
+            } finally {
+                batch.clear();
+            }
         }
     }
 }

@@ -24,8 +24,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param top the restored directory in the backup
  * @param isWhole whether the root of a mount is restored as the root of a mount
+ * @param copiesLabels whether a {@link LabelCopy} handles the snapshots
  */
-record ObjectCopy(BackupMount source, RestoreTarget target, long top, boolean isWhole, boolean withGrants) {
+record ObjectCopy(BackupMount source, RestoreTarget target, long top, boolean isWhole, boolean withGrants,
+        boolean copiesLabels) {
     static final String MAY_BE_REVOKED = "it was dropped after the snapshot, so they may have been revoked; grant access again, or restore with --with-grants";
     /** The failures that concern only one object. */
     private static final Set<Reason> REJECTIONS = Set.of(Reason.ALREADY_EXISTS, Reason.TOO_LARGE, Reason.NOT_FOUND,
@@ -49,8 +51,10 @@ record ObjectCopy(BackupMount source, RestoreTarget target, long top, boolean is
                 isWhole ? null : "only the restore of a whole mount copies this kind";
             case TABLE -> isWhole ? null : "tables were not restored because of --to; omit it, or use --table";
             case GRANT -> withGrants ? null : "grant access again, or restore with --with-grants";
-            case SNAPSHOT ->
-                "a restore copies the files of one version without its label, and --as-of LABEL selects that version";
+            case SNAPSHOT -> copiesLabels
+                    ? null
+                    : "only the restore of a directory other than the root copies labels, and --as-of LABEL selects"
+                            + " the files of one";
             case DRAFT -> "a draft becomes a plain directory, which cannot be merged";
             case JOURNAL, CONSUMER -> "the copy has no history of changes";
             case SOURCE -> "start nokv import --follow for the copy";

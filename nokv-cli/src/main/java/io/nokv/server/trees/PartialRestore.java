@@ -104,7 +104,8 @@ public record PartialRestore(BackupMount source, RestoreTarget target, String in
     public Counts tree(MountContents contents, byte[] from, byte[] to, boolean withGrants) {
         long top = source.namespace().lookupPath(source.name(), from, true, source.version()).inode();
         boolean isWhole = top == Namespace.ROOT_INODE && EntryPath.of(to).name() == null;
-        ObjectCopy objects = new ObjectCopy(source, target, top, isWhole, withGrants);
+        boolean copiesLabels = top != Namespace.ROOT_INODE && EntryPath.of(to).name() != null;
+        ObjectCopy objects = new ObjectCopy(source, target, top, isWhole, withGrants, copiesLabels);
         try (NamespaceView view = source.namespace().view(source.version());
                 SubtreeCopy files = new SubtreeCopy(source, contents, target, to)) {
             TableReader reader = view.tables(source.name());
@@ -115,12 +116,17 @@ public record PartialRestore(BackupMount source, RestoreTarget target, String in
             List<StoredView> views = isWhole ? definitions.views(reader) : List.of();
             files.prepare(top);
             tables.check(input);
+            LabelCopy labels = new LabelCopy(source, target, files, EntryPath.of(from), EntryPath.of(to));
+            if (copiesLabels) {
+                labels.prepare(top);
+            }
             objects.reportOmitted();
             beforeWriting.run();
 
             target.create(source, isWhole);
             files.adoptBlobs(top == Namespace.ROOT_INODE);
             MissingParents.create(source, EntryPath.of(from), target, EntryPath.of(to));
+            labels.copyEarlier();
             Begun begun = isWhole ? begin(files.fileEnd()) : new Begun(false, "only a whole mount keeps them");
             if (begun.reasonToRenumber != null && (isWhole || !all.isEmpty())) {
                 target.warn("the restored files have new inode numbers, because " + begun.reasonToRenumber
@@ -134,6 +140,7 @@ public record PartialRestore(BackupMount source, RestoreTarget target, String in
             if (begun.needsFinish) {
                 target.send(new MountRestore.Finish());
             }
+            labels.copyCurrent();
             if (isWhole) {
                 objects.copySchedules();
             }

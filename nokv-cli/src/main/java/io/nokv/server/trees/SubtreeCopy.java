@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.usage.QuotaRecord;
 import io.nokv.load.list.PathList;
@@ -16,8 +17,11 @@ import io.nokv.load.tree.PathEntry;
 import io.nokv.load.tree.TargetDirectory;
 import io.nokv.load.tree.TreeWriter;
 import io.nokv.server.backup.BackupMount;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +33,8 @@ final class SubtreeCopy implements AutoCloseable {
     private final byte[] toPath;
     private final BlobTransfer blobs;
     private final PathList list;
+    /** The trees of earlier labels, which share the transfer of the blobs. */
+    private final List<TreeRef> earlier = new ArrayList<>();
     private long fileEnd = 1;
     /** The creator of the top directory if that is private, because its copy must hide the entries too. */
     private Creator privateTop = Creator.NONE;
@@ -38,7 +44,11 @@ final class SubtreeCopy implements AutoCloseable {
         this.target = target;
         this.toPath = toPath;
         this.blobs = new BlobTransfer(source, contents, target);
-        this.list = new PathList(LocalFile.temporarySpace(), PathList.SORT_BYTES, rejection -> {
+        this.list = newList();
+    }
+
+    private static PathList newList() {
+        return new PathList(LocalFile.temporarySpace(), PathList.SORT_BYTES, rejection -> {
             throw new NamespaceException(Reason.ALREADY_EXISTS, rejection.message());
         });
     }
@@ -57,11 +67,36 @@ final class SubtreeCopy implements AutoCloseable {
         });
         list.check();
         blobs.finishCheck();
-        claim(true, Creator.NONE);
+        claim(list, true, Creator.NONE);
     }
 
-    private TargetDirectory claim(boolean dryRun, Creator creator) {
-        return TargetDirectory.fresh(target.namespace, target.mount, toPath, "load " + list.fingerprint(), dryRun,
+    /** Checks the blobs of a tree that {@link #writeEarlier} will copy. Call it after {@link #prepare}. */
+    void prepareEarlier(TreeRef tree) {
+        read(tree, node -> blobs.check(node.content()));
+        blobs.finishCheck();
+        blobs.rememberCopies();
+        earlier.add(tree);
+    }
+
+    private void read(TreeRef tree, Consumer<Node> visitor) {
+        new TreeReader(source.namespace(), source.name(), tree.version()).read(tree.directory(), visitor::accept);
+    }
+
+    /** Copies an earlier tree to the restored path, without its quotas, and returns the inode of the copy. */
+    long writeEarlier(TreeRef tree) {
+        Attributes top = source.namespace().lookupInode(source.name(), tree.directory(), tree.version()).attributes();
+        long[] copy = {0};
+        try (PathList entries = newList()) {
+            read(tree, node -> entries.add(target.mount, entry(node, null)));
+            entries.check();
+            write(entries, Creator.isPrivateMode(top.mode()) ? top.creator() : Creator.NONE, false,
+                    inode -> copy[0] = inode);
+        }
+        return copy[0];
+    }
+
+    private TargetDirectory claim(PathList entries, boolean dryRun, Creator creator) {
+        return TargetDirectory.fresh(target.namespace, target.mount, toPath, "load " + entries.fingerprint(), dryRun,
                 creator);
     }
 
@@ -80,10 +115,13 @@ final class SubtreeCopy implements AutoCloseable {
 
     /** See {@link BlobTransfer#adopt}. */
     void adoptBlobs(boolean isRoot) {
-        blobs.adopt(isRoot, each -> list.scan(target.mount, entry -> {
-            each.accept(entry.content);
-            return true;
-        }));
+        blobs.adopt(isRoot, each -> {
+            list.scan(target.mount, entry -> {
+                each.accept(entry.content);
+                return true;
+            });
+            earlier.forEach(tree -> read(tree, node -> each.accept(node.content())));
+        });
     }
 
     /**
@@ -92,13 +130,17 @@ final class SubtreeCopy implements AutoCloseable {
      * @param complete runs with the new directory's inode while the copy still counts as unfinished
      */
     long write(boolean keepsNumbers, LongConsumer complete) {
+        return write(list, privateTop, keepsNumbers, complete);
+    }
+
+    private long write(PathList entries, Creator topCreator, boolean keepsNumbers, LongConsumer complete) {
         LoadCounters counters = new LoadCounters();
         UnaryOperator<Creator> creators = target.mayChooseCreators()
                 ? UnaryOperator.identity()
                 : SubtreeCopy::ofOwnCopy;
-        TargetDirectory directory = claim(false, creators.apply(privateTop));
-        try (TreeWriter writer = new TreeWriter(target.namespace, directory, LoadOptions.DEFAULTS, list, counters)) {
-            list.read(target.mount, entry -> {
+        TargetDirectory directory = claim(entries, false, creators.apply(topCreator));
+        try (TreeWriter writer = new TreeWriter(target.namespace, directory, LoadOptions.DEFAULTS, entries, counters)) {
+            entries.read(target.mount, entry -> {
                 entry.creator = creators.apply(entry.creator);
                 if (!keepsNumbers) {
                     entry.clear(EntryField.KEPT_INODE);
@@ -112,7 +154,7 @@ final class SubtreeCopy implements AutoCloseable {
             complete.accept(directory.inode());
             directory.publish(top);
         } catch (RuntimeException e) {
-            directory.abandon(e, visitor -> list.scan(target.mount, visitor));
+            directory.abandon(e, visitor -> entries.scan(target.mount, visitor));
             throw e;
         }
         return counters.created.sum();

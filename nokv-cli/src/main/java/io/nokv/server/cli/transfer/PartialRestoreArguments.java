@@ -33,7 +33,7 @@ final class PartialRestoreArguments {
     boolean withGrants;
 
     @Option(names = "--allow-omitted-objects", description = "Restores a mount, a directory or a table even if some of its objects cannot be copied, "
-            + "such as labels or grants. Warnings name them.")
+            + "such as drafts or grants. Warnings name them.")
     boolean allowsOmittedObjects;
 
     @Option(names = "--dialect", paramLabel = "NAME", description = "The SQL dialect, nokv or postgresql, for restored views, defaults and checks that have recorded none. Default: the default dialect of the backed-up database.")
