@@ -8,16 +8,15 @@ import posixpath
 import warnings
 from collections import deque
 from dataclasses import dataclass
-from itertools import islice
 from typing import Iterator, Literal
 
 from google.protobuf.message import Message
 
 from nokv import steps
-from nokv._calls import PAGE, millis
+from nokv._calls import millis
 from nokv._connection import Repeat
-from nokv._lookups import ROOT_INODE, LookupCalls
-from nokv.errors import ConditionFailed, NokvError, NotFound, UnknownOutcome
+from nokv._lookups import LookupCalls
+from nokv.errors import NokvError, NotFound, UnknownOutcome
 from nokv.fsmeta.v1 import fsmeta_pb2 as pb
 from nokv.model import Entry, Path, PathLike, ResolvedVersion, Snapshot, decode, encode, enum_name, path_message
 
@@ -198,17 +197,6 @@ class TreeCalls(LookupCalls):
                 raise
             return None
 
-    def _is_outside_trash(self, directory: int) -> bool:
-        """Returns whether a directory still exists and has not been removed."""
-        version = self.read_version()
-        try:
-            at = self.stat(Path(start=directory), version=version)
-            while at.parent != at.inode:
-                at = self.stat(Path(start=at.parent), version=version)
-        except NotFound:
-            return False
-        return at.inode == ROOT_INODE
-
     @staticmethod
     def _differences(responses: Iterator[pb.SnapshotDiffResponse], before: int, after: int) -> Iterator[Difference]:
         for response in responses:
@@ -242,68 +230,36 @@ class TreeCalls(LookupCalls):
 
     def rollback(self, path: str | bytes, version: int) -> RolledBack:
         """Makes a path hold what it held at a version, in one transaction. Replaced and removed entries go to the trash."""
-        return self._rollback(pb.RollbackRequest(mount=self.mount, path=b"/" + encode(path).lstrip(b"/"), version=version))
-
-    def _rollback(self, request: pb.RollbackRequest) -> RolledBack:
+        request = pb.RollbackRequest(mount=self.mount, path=b"/" + encode(path).lstrip(b"/"), version=version)
         last = deque(self._stream("Rollback", request, pb.RollbackResponse, Repeat.NEVER), maxlen=1)
         if not last or not last[0].done:
             raise UnknownOutcome("UNKNOWN_OUTCOME", f"the rollback to version {request.version} has ended without a result")
         if last[0].not_restored:
-            warnings.warn(f"the rollback has not restored {', '.join(last[0].not_restored)}; set each again if it is still needed", stacklevel=3)
+            warnings.warn(f"the rollback has not restored {', '.join(last[0].not_restored)}; set each again if it is still needed", stacklevel=2)
         return RolledBack(last[0].changes, last[0].commit_version)
 
     def restore(self, path: PathLike, version: int, *, missing: Literal["fail", "skip", "recreate"] = "fail",
                 from_itself: bool = False) -> Restored:
-        """Reverts the tree at `path` to a version, by inode. `missing` applies to deleted files without content references.
-
-        If the directory of that version has been replaced or renamed, this is a `rollback`, which changes only what is at `path`.
-        """
-        missing_files = _MISSING_FILES[missing]
-        directory, present = self._tree_at(path, version), self._inode_if_present(path)
-        if present != directory and (present is not None or self._is_outside_trash(directory)):
-            return self._restore_by_path(path, version, directory, present, missing)
-        request = pb.RestoreSubtreeRequest(mount=self.mount, directory=directory, version=version,
-                                           missing_files=missing_files, from_itself=from_itself)
+        """Gives `path` its state at a version, and changes nothing elsewhere. `missing` applies to deleted files without content references."""
+        source, present = self._tree_at(path, version), self._inode_if_present(path)
+        request = pb.RestoreSubtreeRequest(mount=self.mount, source_inode=source, directory=present or 0, version=version,
+                                           missing_files=_MISSING_FILES[missing], from_itself=from_itself)
+        if present is None:
+            if isinstance(path, Path):
+                raise NotFound("NOT_FOUND", f"there is no directory at {path!r} now; pass an absolute path to restore that path")
+            parent, request.name = posixpath.split(b"/" + encode(path).strip(b"/"))
+            request.directory = self._inode(parent)
+        # An earlier server would ignore the source, and restore the directory by its own inode.
+        if present != source and "PATH_RESTORES" not in self._call("GetCapabilities", pb.GetCapabilitiesRequest(),
+                                                                   pb.GetCapabilitiesResponse).names:
+            raise NokvError("UNSUPPORTED", f"this server cannot restore {path!r}, whose directory was replaced or removed; "
+                                           "upgrade the server, or use rollback")
         last = deque(self._stream("RestoreSubtree", request, pb.RestoreSubtreeResponse, Repeat.NEVER), maxlen=1)
         if not last or not last[0].done:
             raise UnknownOutcome("UNKNOWN_OUTCOME", f"the restore of {path!r} has ended without a result")
+        if last[0].not_restored:
+            warnings.warn(f"the restore has not brought back {', '.join(last[0].not_restored)}; set each again if it is still needed", stacklevel=2)
         return Restored(last[0].changes, last[0].missing)
-
-    def _restore_by_path(self, path: PathLike, version: int, directory: int, present: int | None, missing: str) -> Restored:
-        if present is not None:
-            request = pb.RollbackRequest(mount=self.mount, inode=directory, version=version, directory=present)
-        elif isinstance(path, Path):
-            raise NotFound("NOT_FOUND", f"the directory at {path!r} has been renamed; pass an absolute path to roll that path back")
-        else:
-            request = pb.RollbackRequest(mount=self.mount, path=b"/" + encode(path).lstrip(b"/"), version=version)
-        lost = []
-        for name in self._missing_files(directory, version, present):
-            if missing == "fail":
-                raise NotFound("NOT_FOUND", f"cannot restore {name!r} in {path!r}: it has been deleted and had no content reference; "
-                                            "pass missing='skip' or missing='recreate'")
-            lost.append(name)
-        done = self._rollback(request)
-        if missing != "skip" or not lost:
-            return Restored(done.changes, len(lost))
-        top = present or self._inode(path, done.commit_version)
-        for name in lost:
-            file = Path(name, top, symlinks="none")
-            with contextlib.suppress(ConditionFailed, NotFound):  # Another client has changed the file since the rollback.
-                self.apply(steps.unlink(file, when=[steps.unchanged(self.stat(file, version=done.commit_version))]))
-        return Restored(done.changes - len(lost), len(lost))
-
-    def _missing_files(self, directory: int, version: int, present: int | None) -> Iterator[str]:
-        """Yields the relative paths of the deleted files without content references that a rollback would recreate."""
-        differences = (self.diff(Path(start=directory), version) if present is None
-                       else self.diff_trees(Path(start=directory), Path(start=present), before=version))
-        files = ((found.path_before, found.before.inode) for found in differences
-                 if found.path_before and found.before is not None and found.before.type == "file"
-                 and (found.kind == "removed" or {"size", "mtime", "content"}.intersection(found.changes)))
-        while page := list(islice(files, PAGE)):
-            inodes = [inode for _, inode in page]
-            for (name, _), entry, content in zip(page, self.stat_inodes(inodes), self.contents(inodes, version=version)):
-                if entry is None and content is not None and content.kind == "none":
-                    yield name
 
     def clone(self, source: PathLike, destination: str | bytes, *, version: int = 0) -> Entry:
         """Copies a tree as of a version to a new path, whose parent must exist. The copy shares the blobs, and appears atomically."""

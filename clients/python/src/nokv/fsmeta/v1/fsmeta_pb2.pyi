@@ -3271,28 +3271,40 @@ class RestoreMountResponse(_message.Message):
     def __init__(self, number: _Optional[int] = ..., names: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class RestoreSubtreeRequest(_message.Message):
-    __slots__ = ["directory", "from_itself", "missing_files", "mount", "version"]
+    __slots__ = ["atomic", "directory", "from_itself", "missing_files", "mount", "name", "origin", "source_inode", "version"]
+    ATOMIC_FIELD_NUMBER: _ClassVar[int]
     DIRECTORY_FIELD_NUMBER: _ClassVar[int]
     FROM_ITSELF_FIELD_NUMBER: _ClassVar[int]
     MISSING_FILES_FIELD_NUMBER: _ClassVar[int]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    ORIGIN_FIELD_NUMBER: _ClassVar[int]
+    SOURCE_INODE_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
+    atomic: bool
     directory: int
     from_itself: bool
     missing_files: MissingFiles
     mount: str
+    name: bytes
+    origin: int
+    source_inode: int
     version: int
-    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., version: _Optional[int] = ..., missing_files: _Optional[_Union[MissingFiles, str]] = ..., from_itself: bool = ...) -> None: ...
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., version: _Optional[int] = ..., missing_files: _Optional[_Union[MissingFiles, str]] = ..., from_itself: bool = ..., source_inode: _Optional[int] = ..., name: _Optional[bytes] = ..., atomic: bool = ..., origin: _Optional[int] = ...) -> None: ...
 
 class RestoreSubtreeResponse(_message.Message):
-    __slots__ = ["changes", "done", "missing"]
+    __slots__ = ["changes", "commit_version", "done", "missing", "not_restored"]
     CHANGES_FIELD_NUMBER: _ClassVar[int]
+    COMMIT_VERSION_FIELD_NUMBER: _ClassVar[int]
     DONE_FIELD_NUMBER: _ClassVar[int]
     MISSING_FIELD_NUMBER: _ClassVar[int]
+    NOT_RESTORED_FIELD_NUMBER: _ClassVar[int]
     changes: int
+    commit_version: int
     done: bool
     missing: int
-    def __init__(self, changes: _Optional[int] = ..., done: bool = ..., missing: _Optional[int] = ...) -> None: ...
+    not_restored: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, changes: _Optional[int] = ..., done: bool = ..., missing: _Optional[int] = ..., commit_version: _Optional[int] = ..., not_restored: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class RestoreTablesRequest(_message.Message):
     __slots__ = ["begin", "entries", "finish", "mount", "publish"]

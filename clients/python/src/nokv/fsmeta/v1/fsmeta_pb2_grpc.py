@@ -1453,7 +1453,7 @@ class FSMetadataServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def RestoreSubtree(self, request, context):
-        """Reverts a directory tree to an earlier version, and writes only the differences that SnapshotDiff reports. Entries created
+        """Reverts a directory, or with `source_inode` a path, to an earlier version, and writes only the differences. Entries created
         later move to the trash, and removed entries are taken back from it. Responses report progress, and the last one has the
         result. The restore runs to completion even if the call is interrupted. Errors: NOT_FOUND (also for deleted files without
         content references), NOT_A_DIRECTORY, QUOTA_EXCEEDED, MOUNT_NOT_FOUND, MOUNT_RETIRED, VERSION_TOO_OLD, VERSION_IN_FUTURE, CLOSED

@@ -94,7 +94,8 @@ class DraftCommandsTest {
     void anOverwrittenDirectoryIsComparedAndRolledBack() throws SQLException {
         output("rm -r /ds");
         sql("INSERT INTO files (path, size) VALUES ('/ds/part-0', 5)");
-        assertEquals("NSENT", state("SELECT * FROM SNAPSHOT_DIFF('/ds', 'v1')"));
+        assertEquals(List.of("REMOVED /ds/a", "REMOVED /ds/b", "CREATED /ds/part-0"),
+                sql("SELECT kind || ' ' || coalesce(path_after, path_before) FROM SNAPSHOT_DIFF('/ds', 'v1')"));
         assertEquals(List.of("REMOVED a", "REMOVED b", "CREATED part-0"),
                 sql("SELECT kind || ' ' || relative_path FROM TREE_DIFF('/ds', '/ds', 'v1')"));
         assertTrue(output("snapshot compare /ds --from v1").contains("CREATED FILE part-0"));

@@ -162,10 +162,8 @@ class NamespaceCommandsTest {
         assertTrue(gone.get("path_after").isNull() && gone.get("size_after").isNull());
         assertEquals(json("snapshot", "diff", "/a/", version), json("snapshot", "diff", "/a", "first"));
         assertEquals(0, json("snapshot", "diff", "/a", "first", version).size());
-        CapturedRun refused = run("snapshot", "restore", "/a", "first").expect(ExitCode.FAILED);
-        assertTrue(refused.err().contains("cannot restore 1 files, starting with b/file"), refused.err());
-        assertEquals(1, json("snapshot", "restore", "/a", "first", "--missing-files", "recreate").get(0).get("missing")
-                .asInt());
+        assertEquals(0, json("snapshot", "restore", "/a", "first").get(0).get("missing").asInt(),
+                "the bytes of an imported file are in its source");
         assertEquals(2, json("snapshot", "diff", "/a", "first").size(), "one is gone, and another there");
         json("rm", "-r", "/a");
         json("snapshot", "clone", "/a", "first", "/found");
@@ -216,9 +214,8 @@ class NamespaceCommandsTest {
 
         long used = json("quota", "get", "/").get(0).get("used_inodes").asLong();
         json("rm", "-r", "/b");
-        String removed = run("snapshot", "restore", "/b", "daily").expect(ExitCode.FAILED).err();
-        assertTrue(removed.contains("nokv trash restore") && removed.contains("nokv snapshot clone"), removed);
-        json("trash", "restore", json("trash", "list").get(0).get("name").asText());
+        json("snapshot", "restore", "/b", "daily");
+        assertEquals(0, json("snapshot", "diff", "/b", "daily").size());
         assertEquals(used, json("quota", "get", "/").get(0).get("used_inodes").asLong());
     }
 

@@ -137,7 +137,7 @@ class SnapshotLabelsTest {
         run("quota", "set", "/ds/sub", "--bytes", "1000");
         run("quota", "set", "/ds/kept", "--bytes", "1000");
         sql("SELECT * FROM SNAPSHOT_SUBTREE('/ds', label => 'v1')");
-        run("rm", "-r", "/ds/sub");
+        sql("UPDATE files SET path = '/moved' WHERE path = '/ds/sub'");
         String warning = CapturedRun.of("snapshot", "rollback", "/ds", "v1", "--data", directory.toString()).expect(0)
                 .err();
         assertTrue(warning.contains("quota of ./sub") && !warning.contains("kept"), warning);
@@ -157,24 +157,22 @@ class SnapshotLabelsTest {
                 "SELECT * FROM SNAPSHOT_SUBTREE('/', label => 'all')",
                 "UPDATE files SET path = '/old' WHERE path = '/ds'",
                 "UPDATE files SET path = '/ds' WHERE path = '/next'");
-        String replaced = "was another directory";
-        for (String function : List.of("RESTORE_SUBTREE", "SNAPSHOT_DIFF", "DRAFT_DIFF", "DRAFT_CONFLICTS",
-                "MERGE_DRAFT")) {
+        for (String function : List.of("DRAFT_DIFF", "DRAFT_CONFLICTS", "MERGE_DRAFT")) {
             assertEquals("NSENT",
                     assertThrows(SQLException.class, () -> sql("SELECT * FROM " + function + "('/ds', 'v1')"))
                             .getSQLState());
         }
-        for (String command : List.of("restore", "diff")) {
-            assertTrue(CapturedRun.of("snapshot", command, "/ds", "v1", "--data", directory.toString()).expect(1).err()
-                    .contains(replaced));
-        }
-        for (String name : List.of(version, "all", "v2")) {
-            assertEquals(!name.equals("v2"),
-                    warnings("SELECT * FROM RESTORE_SUBTREE('/ds', '" + name + "')").contains(replaced), name);
-            assertEquals(!name.equals("v2"),
-                    CapturedRun.of("snapshot", "diff", "/ds", name, "--data", directory.toString()).expect(0).err()
-                            .contains(replaced),
-                    name);
+        for (String name : List.of("v1", version, "all", "v2")) {
+            // Only v2 is a snapshot of the directory that is at the path now.
+            boolean isOwn = name.equals("v2");
+            assertEquals(isOwn ? List.of() : List.of("/ds/good"),
+                    sql("SELECT path_before FROM SNAPSHOT_DIFF('/ds', '" + name + "') WHERE kind = 'REMOVED'"), name);
+            assertEquals(!isOwn, CapturedRun.of("snapshot", "diff", "/ds", name, "--data", directory.toString())
+                    .expect(0).out().contains("/ds/good"), name);
+            run("snapshot", "restore", "/ds", name, "--missing-files", "recreate");
+            assertEquals(List.of(isOwn ? "/ds/half" : "/ds/good", "/old/good", "/origin/half"),
+                    sql("SELECT path FROM files WHERE type = 'FILE' ORDER BY 1"), name);
+            assertEquals("", warnings("SELECT * FROM RESTORE_SUBTREE('/ds', 'v2')"));
         }
     }
 

@@ -431,14 +431,24 @@ public interface Namespace extends AutoCloseable {
     Rows<Difference> diffTrees(TreeRef before, TreeRef after, LongConsumer progress);
 
     /**
-     * Makes a path hold what it held at a version, in one transaction, whichever inode it has now. A directory at the path keeps its inode. Replaced
-     * and removed entries go to the trash. A symlink at the end of the path is not followed.
+     * Gives a path an earlier state, whichever inode it has now, and changes nothing elsewhere. A directory at the path keeps its inode. Other entries
+     * keep their inodes if these are in the tree or in the trash, and are copied otherwise. Displaced entries go to the trash. A restore is either
+     * rejected before its first change or runs to its end, also after a crash.
+     *
+     * @param restore usually a result of {@link PathRestore#resolve}
+     * @param progress receives the number of changes so far. An exception from it cancels the restore only before the first commit
+     * @throws NamespaceException NOT_FOUND, NOT_PERMITTED, QUOTA_EXCEEDED, TOO_LARGE, VERSION_TOO_OLD
+     */
+    PathRestore.Result restorePath(String mount, PathRestore restore, LongConsumer progress);
+
+    /**
+     * Runs {@link #restorePath} in one transaction, and recreates missing files. A symlink at the end of the path is not followed.
      *
      * @param progress receives the number of changes so far. An exception from it cancels the rollback
      * @throws NamespaceException NOT_FOUND if the path did not exist, or its parent is missing now; QUOTA_EXCEEDED; TOO_LARGE; VERSION_TOO_OLD
      */
     default RollbackResult rollback(String mount, byte[] path, long version, LongConsumer progress) {
-        return PathRollback.run(this, mount, path, version, progress);
+        return PathRollback.run(this, mount, path, null, version, progress);
     }
 
     /**

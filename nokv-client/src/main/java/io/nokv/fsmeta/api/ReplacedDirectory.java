@@ -1,10 +1,11 @@
 package io.nokv.fsmeta.api;
 
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /**
  * The check for operations that select a version by a path, but a directory by its inode. After an exchange of {@code /ds} and {@code /staging}, a
- * restore of {@code /ds} would otherwise silently give the earlier state of {@code /staging}.
+ * merge of {@code /ds} would otherwise silently use the earlier state of {@code /staging}.
  */
 public final class ReplacedDirectory {
     private ReplacedDirectory() {}
@@ -35,7 +36,7 @@ public final class ReplacedDirectory {
             };
         }
         String problem = path + " was another directory at version " + version;
-        String remedy = "; to go by path, use TREE_DIFF or ROLLBACK_PATH, or nokv snapshot compare or rollback";
+        String remedy = "; to go by path, use TREE_DIFF or nokv snapshot compare";
         boolean isCovered = isCovered(namespace, mount, version, directory);
         if (isLabel && !isCovered) {
             throw new NamespaceException(Reason.NOT_FOUND,
@@ -45,6 +46,29 @@ public final class ReplacedDirectory {
                 ? Optional.empty()
                 : Optional.of(problem + ", so this uses the state that the current directory had under its former path"
                         + remedy);
+    }
+
+    /**
+     * Compares what a path held at a version with a later directory. Entries are matched by inode, which shows renames, unless the path named another
+     * directory.
+     *
+     * @param path the path at the version {@code from}
+     */
+    public static Rows<Difference> diff(Namespace namespace, EntryPath path, long from, TreeRef later,
+            LongConsumer progress) {
+        long former = later.directory();
+        try {
+            Entry entry = namespace.lookupPath(later.mount(), path.bytes(), true, from);
+            former = entry.attributes().isDirectory() ? entry.inode() : former;
+        } catch (NamespaceException e) {
+            // The path is new, so it can only mean its own directory.
+            if (e.reason() != Reason.NOT_FOUND && e.reason() != Reason.NOT_A_DIRECTORY) {
+                throw e;
+            }
+        }
+        return former == later.directory()
+                ? namespace.diff(later.mount(), former, from, later.version(), progress)
+                : namespace.diffTrees(new TreeRef(later.mount(), former, from), later, progress);
     }
 
     private static boolean isCovered(Namespace namespace, String mount, long version, long inode) {

@@ -1,10 +1,14 @@
 package io.nokv.fsmeta.client;
 
+import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.PathRestore;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.RestoreResult;
@@ -167,6 +171,25 @@ public sealed interface ClientSnapshots extends Namespace permits NamespaceClien
                         .setFromItself(fromItself).build(),
                 response -> progress.accept(response.getChanges()));
         return new RestoreResult(last.getChanges(), last.getMissing());
+    }
+
+    @Override
+    default PathRestore.Result restorePath(String mount, PathRestore restore, LongConsumer progress) {
+        // An earlier server ignores the fields of a path, and restores the directory by its inode.
+        if ((!restore.isInPlace() || restore.isAtomic()) && !capabilities().contains(Capability.PATH_RESTORES)) {
+            throw new NamespaceException(Reason.UNSUPPORTED, "this server restores only a directory that is still at"
+                    + " its path; upgrade the server, or roll the path back");
+        }
+        FileName name = restore.name();
+        RestoreSubtreeRequest.Builder request = RestoreSubtreeRequest.newBuilder().setMount(mount)
+                .setDirectory(restore.directory()).setVersion(restore.version())
+                .setMissingFiles(WireDifferences.missing(restore.missing())).setSourceInode(restore.source())
+                .setAtomic(restore.isAtomic()).setOrigin(restore.origin()).setFromItself(restore.origin() != 0);
+        RestoreSubtreeResponse last = AnswerReader.last(connection().newCall(Rpc.RESTORE_SUBTREE), "the restore",
+                (name == null ? request : request.setName(WireValues.name(name))).build(),
+                response -> progress.accept(response.getChanges()));
+        return new PathRestore.Result(last.getCommitVersion(), last.getChanges(), last.getMissing(),
+                List.copyOf(last.getNotRestoredList()));
     }
 
     /** If the connection is lost, the server deletes the partial copy. */

@@ -12,6 +12,8 @@ public enum FormatFeature {
     OWN_REGEX_RULES(10, "a view, default or check whose rules for regular expressions differ from the database's"),
     /** An earlier release would release the blobs that the snapshot's symlinks reach, and misread its row. */
     SNAPSHOTS_OF_TREES(10, "a snapshot that holds only the blobs of its own tree"),
+    /** An earlier release cannot read the record of such a job. */
+    PATH_RESTORES(10, "a restore in batches of a path whose directory was replaced or removed"),
     ;
 
     private final int format;

@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LabelResolver;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.PathRestore;
 import io.nokv.fsmeta.api.PrivateEntries;
 import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.fsmeta.api.ResolvedVersion;
@@ -18,6 +19,7 @@ import io.nokv.fsmeta.api.TreeRef;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -46,17 +48,48 @@ interface GuardedSnapshots extends GuardedCalls {
     @Override
     default RollbackResult rollback(String mount, long inode, long version, long directory, FileName name,
             LongConsumer progress) {
-        rights().requireWholeTrees("rolling back a path");
-        long from = guard().requireCopyable(mount, inode, version);
-        LongConsumer checked = guard().whileWritableInOneCommit(mount, directory, progress);
-        guard().requireNoPrivateDirectories(mount, inode, from);
+        return restorePath(mount, PathRestore.rollback(inode, version, directory, name), progress).toRollback();
+    }
+
+    @Override
+    default PathRestore.Result restorePath(String mount, PathRestore restore, LongConsumer progress) {
+        rights().requireWholeTrees("restoring a path");
+        long directory = restore.directory();
+        FileName name = restore.name();
+        long from = guard().requireCopyable(mount, restore.source(), restore.version());
+        LongConsumer checked = restore.isAtomic()
+                ? guard().whileWritableInOneCommit(mount, directory, progress)
+                : guard().whileWritable(mount, directory, progress);
+        guard().requireNoPrivateDirectories(mount, restore.source(), from);
         if (name == null) {
             guard().requireNoPrivateDirectories(mount, directory, 0);
         } else if (rights().privateEntries(mount) == PrivateEntries.DIRECTORIES) {
             all().batchLookup(mount, directory, List.of(name), 0).stream().filter(Objects::nonNull)
                     .forEach(target -> guard().requireNoPrivateDirectories(mount, target.inode(), 0));
         }
-        return guard().change(List.of(mount), () -> all().rollback(mount, inode, from, directory, name, checked));
+        PathRestore permitted = new PathRestore(restore.source(), from, directory, name, restore.missing(),
+                restore.isAtomic(), origin(mount, restore));
+        return guard().change(List.of(mount), () -> all().restorePath(mount, permitted, checked));
+    }
+
+    /** Returns the directory whose removed entries the user may take from the trash: the highest one that the user can write, or the requested one. */
+    private long origin(String mount, PathRestore restore) {
+        Set<Long> writable = rights().changeable(mount);
+        if (restore.origin() != 0) {
+            guard().requireWrite(mount, restore.origin());
+        }
+        if (writable == null || restore.origin() != 0) {
+            return restore.origin();
+        }
+        try (NamespaceView view = CallGuard.latest(all())) {
+            long origin = restore.directory();
+            for (long at = origin, below = 0; at != below;) {
+                origin = writable.contains(at) ? at : origin;
+                below = at;
+                at = all().lookupInode(mount, at, view.version()).parent();
+            }
+            return origin;
+        }
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LabelResolver;
+import io.nokv.fsmeta.api.PathRestore;
 import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.RestoreResult;
@@ -14,7 +15,6 @@ import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotRetention;
 import io.nokv.fsmeta.api.SnapshotSchedule;
 import io.nokv.fsmeta.api.TreeRef;
-import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.exec.snapshot.SubtreeRestore;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -35,10 +35,12 @@ interface ExecutorSnapshots extends ExecutorCalls {
     @Override
     default RollbackResult rollback(String mount, long inode, long version, long directory, FileName name,
             LongConsumer progress) {
-        return gate().change(() -> {
-            Permissions.notForIdentities("rolling back a path");
-            return parts().merges.rollback(mount, inode, version, directory, name, progress);
-        });
+        return restorePath(mount, PathRestore.rollback(inode, version, directory, name), progress).toRollback();
+    }
+
+    @Override
+    default PathRestore.Result restorePath(String mount, PathRestore restore, LongConsumer progress) {
+        return gate().change(() -> new TreeRestores(parts(), mount, SubtreeRestore.AT_ONCE, progress).byPath(restore));
     }
 
     @Override
@@ -110,8 +112,8 @@ interface ExecutorSnapshots extends ExecutorCalls {
     @Override
     default RestoreResult restoreSubtree(String mount, long directory, long version, RestoreResult.Missing missing,
             boolean fromItself, LongConsumer progress) {
-        return gate().change(() -> new TreeVersions(parts()).restore(this, mount, directory, version, missing,
-                fromItself, SubtreeRestore.AT_ONCE, progress));
+        return gate().change(() -> new TreeRestores(parts(), mount, SubtreeRestore.AT_ONCE, progress).byInode(this,
+                directory, version, missing, fromItself));
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Journals;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.PathRestore;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.TableCodec;
@@ -244,8 +245,13 @@ public final class NamespaceExecutor
     /** @param atOnce the number of differences that go into one transaction */
     RestoreResult restoreSubtree(String mount, long directory, long version, RestoreResult.Missing missing,
             boolean fromItself, int atOnce, LongConsumer progress) {
-        return gate.change(() -> new TreeVersions(parts).restore(this, mount, directory, version, missing, fromItself,
-                atOnce, progress));
+        return gate.change(() -> new TreeRestores(parts, mount, atOnce, progress).byInode(this, directory, version,
+                missing, fromItself));
+    }
+
+    /** @param atOnce the number of differences that go into one transaction */
+    PathRestore.Result restorePath(String mount, PathRestore restore, int atOnce, LongConsumer progress) {
+        return gate.change(() -> new TreeRestores(parts, mount, atOnce, progress).byPath(restore));
     }
 
     /** Ends the expired sessions without waiting for their timer. */

@@ -228,9 +228,9 @@ final class NamespaceParts {
         return reads.at(version);
     }
 
-    SubtreeRestore newSubtreeRestore(SubtreeRestore.Trees trees, RestoreRequest request, int atOnce,
+    SubtreeRestore newSubtreeRestore(TreeSide then, RestoreRequest request, int atOnce,
             LongConsumer progress) {
-        return new SubtreeRestore(runner, ports, mounts, changeSets, restores, transactions, trees, request,
+        return new SubtreeRestore(runner, ports, mounts, changeSets, restores, transactions, then, request,
                 atOnce, progress);
     }
 

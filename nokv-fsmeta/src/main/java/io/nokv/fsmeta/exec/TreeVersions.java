@@ -1,17 +1,14 @@
 package io.nokv.fsmeta.exec;
 
-import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.fsmeta.exec.draft.PathDifferences;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.exec.snapshot.PathSelection;
-import io.nokv.fsmeta.exec.snapshot.RestoreRequest;
 import io.nokv.fsmeta.exec.snapshot.TouchedInodes;
 import io.nokv.fsmeta.exec.snapshot.TreeComparison;
 import io.nokv.fsmeta.exec.snapshot.TreeDifferences;
@@ -72,17 +69,6 @@ final class TreeVersions {
         }
     }
 
-    /** @param atOnce the number of differences that go into one transaction */
-    RestoreResult restore(Namespace namespace, String mount, long directory, long version,
-            RestoreResult.Missing missing,
-            boolean fromItself, int atOnce, LongConsumer progress) {
-        RestoreRequest request = new RestoreRequest(mount, directory, version, missing, fromItself,
-                CallContext.current().era());
-        return new RemovedTreeRestore(namespace, parts, (at, held) -> side(mount, directory, at, held), request,
-                progress)
-                .run(atOnce);
-    }
-
     /** Clones a tree, and returns the result of {@link Namespace#cloneSubtree}. */
     long copy(String mount, long directory, long version, long toParent, FileName toName, LongConsumer progress) {
         Deque<History.Retention> held = new ArrayDeque<>();
@@ -96,7 +82,7 @@ final class TreeVersions {
 
     /** Returns the tree at {@code version}, and adds the hold on that version to {@code held}. */
     private TreeSide side(String mount, long directory, long version, Deque<History.Retention> held) {
-        Permissions.notForIdentities("comparing, cloning or restoring a tree");
+        Permissions.notForIdentities("comparing or cloning a tree");
         View view = parts.viewAt(version);
         held.add(parts.runner.history().retain(view.version(), "comparison"));
         return new TreeSide(parts.mounts.reads(view, mount), directory);

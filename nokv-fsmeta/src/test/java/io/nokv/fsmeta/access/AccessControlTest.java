@@ -22,6 +22,7 @@ import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.EntryRange;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.PathRestore;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
@@ -94,6 +95,9 @@ class AccessControlTest {
         }
         if (type == MergeOptions.class) {
             return MergeOptions.DEFAULT;
+        }
+        if (type == PathRestore.class) {
+            return PathRestore.rollback(Namespace.ROOT_INODE, 0, Namespace.ROOT_INODE, null);
         }
         if (type == Quota.class) {
             return new Quota("m", Namespace.ROOT_INODE, 0, 0, 0, 0);
@@ -198,6 +202,7 @@ class AccessControlTest {
         refusals.values().removeIf("not refused"::equals);
         assertEquals(
                 Set.of("apply", "copyDatabase", "copyCluster", "checkDatabase", "renameSubtree", "restoreSubtree",
+                        "restorePath",
                         "cloneSubtree", "transact", "restoreTables", "restoreMount", "ownedObjects",
                         "registerMount",
                         "retireMount", "writeLimits", "attachments", "setQuota", "compareAndSetQuota", "checkUsage",

@@ -27,6 +27,7 @@ import io.nokv.fsmeta.api.NamePage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.OwnedObjects;
+import io.nokv.fsmeta.api.PathRestore;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.ResolvedVersion;
@@ -422,6 +423,11 @@ public final class RecordingNamespace implements Namespace {
     @Override
     public Rows<Difference> diffTrees(TreeRef before, TreeRef after, LongConsumer progress) {
         return call("diffTrees", before, after);
+    }
+
+    @Override
+    public PathRestore.Result restorePath(String mount, PathRestore restore, LongConsumer progress) {
+        return call("restorePath", mount, restore);
     }
 
     @Override

@@ -70,6 +70,7 @@ import io.nokv.fsmeta.api.OwnedObjects;
 import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.PatchBatch;
 import io.nokv.fsmeta.api.PatchEdit;
+import io.nokv.fsmeta.api.PathRestore;
 import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
@@ -504,6 +505,10 @@ final class RpcScenarios {
                 true),
                 new RestoreResult(7L << 40, 3),
                 c -> c.restoreSubtree(MOUNT, ROOT, -5, RestoreResult.Missing.SKIP, true, _ -> {})));
+        PathRestore restore = new PathRestore(ROOT, -5, ROOT, null, RestoreResult.Missing.SKIP, false, 3 * ROOT);
+        all.add(scenario(Rpc.RESTORE_SUBTREE, call("restorePath", MOUNT, restore),
+                new PathRestore.Result(-7, 7L << 40, 3, List.of("the quota of ./a")),
+                c -> c.restorePath(MOUNT, restore, _ -> {})));
         all.add(scenario(Rpc.CLONE_SUBTREE, call("cloneSubtree", MOUNT, ROOT, -5L, 2 * ROOT, name("copy")),
                 Long.MAX_VALUE, c -> c.cloneSubtree(MOUNT, ROOT, -5, 2 * ROOT, name("copy"), _ -> {})));
         TreeRef older = new TreeRef(MOUNT, ROOT, 55);

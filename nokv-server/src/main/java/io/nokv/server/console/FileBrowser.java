@@ -117,8 +117,20 @@ final class FileBrowser {
                     items, page.next,
                     snapshots(namespace, view, mount,
                             entry.attributes().isDirectory() ? entry.inode() : entry.parent()),
-                    new Permitted(may.write(mount, entry.inode()), may.replaceTree(mount, entry.inode()),
+                    new Permitted(may.write(mount, entry.inode()), mayRestore(found, entry),
                             may.compareTrees()));
+        }
+    }
+
+    /** Returns whether the user may change what is at a path now: the directory there, or else its parent. */
+    private boolean mayRestore(String path, Entry entry) {
+        try (NamespaceView now = namespace.view(0)) {
+            return may.replaceTree(mount, EscapedPaths.lookup(now, mount, path).inode());
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.NOT_FOUND && e.reason() != Reason.NOT_A_DIRECTORY) {
+                throw e;
+            }
+            return may.replaceTree(mount, entry.parent());
         }
     }
 

@@ -1,14 +1,14 @@
-// The actions on snapshots. They identify a directory by its inode, so that a rename cannot redirect them.
+// The actions on snapshots. A restore changes the path that its dialog names. The others identify a directory by its inode.
 
 import { name } from './controls.js';
 import { action, choice, field } from './dialog.js';
 import { el } from './page.js';
-import { integer, literal, pathOf, write } from './query.js';
+import { integer, literal, write } from './query.js';
 import { count, date, shown } from './text.js';
 
 const FIXED = 'fixed';
 const LIFETIMES = [['', 'Until it is retired'], [FIXED, 'As a fixed snapshot'], ['86400', '1 day'], ['604800', '7 days'], ['2592000', '30 days'], ['31536000', '365 days']];
-const MISSING_FILES = [['', 'Fail without changing anything'], ['SKIP', 'Skip it'], ['RECREATE', 'Recreate it without its content']];
+const MISSING_FILES = [['', 'Fail without changing anything'], ['SKIP', 'Skip them'], ['RECREATE', 'Recreate them without their content']];
 
 function place({ mount, path }) {
   return el('b', {}, name(`${mount}:${path ?? '(deleted directory)'}`));
@@ -60,7 +60,7 @@ export function takeSnapshot(directory) {
   }));
 }
 
-/** Returns the button that reverts a directory to `version`, which `source` describes. */
+/** Returns the button that gives the path of `directory` the state that its inode had at `version`, which `source` describes. */
 export function restoreVersion(label, subject, directory, version, source) {
   const { mount } = directory;
   return action(label, subject, () => ({
@@ -68,14 +68,14 @@ export function restoreVersion(label, subject, directory, version, source) {
     text: ['Revert ', place(directory), ' and everything below it to ', name(source),
       '? Later changes are undone. Entries that were added since then go to the trash, or are deleted if the trash is disabled.',
       ' If the directory is imported or followed, only its index is restored: no file comes back in the source, and a follower undoes the restore.'],
-    fields: [choice('missing', 'If a deleted file cannot be recovered', MISSING_FILES)],
+    fields: [choice('missing', 'Missing files, whose content NoKV did not store', MISSING_FILES)],
     confirm: 'Restore',
     isDestructive: true,
     act: async ({ missing }) => {
-      const [row] = await write(mount, `SELECT * FROM RESTORE_SUBTREE(${pathOf(directory)}, ${integer(version)}`
+      const [row] = await write(mount, `SELECT * FROM RESTORE_SUBTREE(${literal(directory.path)}, ${integer(version)}, source_inode => ${integer(directory.inode)}`
         + `${missing === '' ? '' : `, missing_files => ${literal(missing)}`})`);
       return `Restored ${directory.path} with ${count(Number(row.changes), 'change', 'changes')}.`
-        + (row.missing === '0' ? '' : ` ${count(Number(row.missing), 'file', 'files')} could not be recovered.`);
+        + (row.missing === '0' ? '' : ` ${count(Number(row.missing), 'file', 'files')} ${missing === 'SKIP' ? 'stayed missing' : 'came back without content'}.`);
     },
   }));
 }

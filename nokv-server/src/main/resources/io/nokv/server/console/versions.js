@@ -47,7 +47,7 @@ function snapshotRow(directory, one, held) {
     el('div', {}, one.usage === null ? 'not summed' : bytes(Number(one.usage.bytes)), one.usage === null ? null : quiet(count(Number(one.usage.files), 'file', 'files')), held),
     one.expires_millis !== '0' ? date(Number(one.expires_millis)) : !Number.isNaN(scheduledAt(one.label)) && directory.isScheduled && !one.fixed ? 'By schedule' : 'Never',
     actions(isOwn && directory.may_compare ? el('a', { href: to('files', { mount, path, since: one.at }) }, 'Changes') : null,
-      isOwn && directory.may_restore ? restoreVersion('Restore', describeSnapshot(one), directory, one.at, describeSnapshot(one)) : null,
+      directory.may_restore ? restoreVersion('Restore', describeSnapshot(one), { ...directory, inode: one.root }, one.at, describeSnapshot(one)) : null,
       one.may_retire ? retireSnapshot({ ...one, mount, path }) : null)];
 }
 

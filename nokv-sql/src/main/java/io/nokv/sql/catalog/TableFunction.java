@@ -14,8 +14,8 @@ import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.MergeConflict;
 import io.nokv.fsmeta.api.MergeResult;
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.PathRestore;
 import io.nokv.fsmeta.api.Privilege;
-import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.RollbackResult;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotSchedule;
@@ -158,16 +158,17 @@ public enum TableFunction {
                     text("changes", 32,
                             "Comma-separated list of the attributes that differ: size, mode, uid, gid, mtime, xattrs",
                             (_, s) -> DiffRow.changes(((DiffRow) s).difference())))),
-    /** Source rows: {@link RestoreResult}. */
-    RESTORE_SUBTREE("RESTORE_SUBTREE(path, version [, missing_files => text])",
-            "Reverts a directory tree to an earlier version. Fails if a file's inode cannot be"
-                    + " restored, unless missing_files is SKIP or RECREATE",
+    /** Source rows: {@link PathRestore.Result}. */
+    RESTORE_SUBTREE("RESTORE_SUBTREE(path, version [, missing_files => text] [, source_inode => bigint])",
+            "Gives a path its state at an earlier version, or the state that source_inode had. Fails if a file's bytes"
+                    + " cannot be restored, unless missing_files is SKIP or RECREATE",
             true,
-            List.of(Parameter.text("path"), Parameter.number("version"), Parameter.text("missing_files")),
-            List.of(List.of("path", "version")), List.of("missing_files"),
-            List.of(bigint("changes", "Number of changes applied", (_, s) -> ((RestoreResult) s).changes()),
-                    bigint("missing", "Number of files whose original inodes could not be restored",
-                            (_, s) -> ((RestoreResult) s).missing()))),
+            List.of(Parameter.text("path"), Parameter.number("version"), Parameter.text("missing_files"),
+                    Parameter.number("source_inode")),
+            List.of(List.of("path", "version")), List.of("missing_files", "source_inode"),
+            List.of(bigint("changes", "Number of changes applied", (_, s) -> ((PathRestore.Result) s).changes()),
+                    bigint("missing", "Number of files whose bytes could not be restored",
+                            (_, s) -> ((PathRestore.Result) s).missing()))),
     /** Source rows: {@link Long}. */
     CLONE_SUBTREE("CLONE_SUBTREE(path, to_path [, version])",
             "Copies a directory tree to a new path as new inodes, optionally from an earlier version",

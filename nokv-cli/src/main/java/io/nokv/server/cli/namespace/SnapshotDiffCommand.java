@@ -5,9 +5,12 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.ReplacedDirectory;
+import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.server.cli.support.NamespaceCommand;
+import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import java.util.ArrayList;
@@ -20,8 +23,8 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nokv snapshot diff}: what a directory's tree was and is, by path. */
 @Command(name = "diff", description = {"Lists the differences in a directory tree between two versions.",
-        "It matches entries by inode number, so it shows renames. Use nokv snapshot compare for two different directories, "
-                + "or if the directory or its files were replaced by new ones."}, footer = {"",
+        "It matches entries by inode number, so it shows renames. If the path named another directory, it matches "
+                + "them by path. Use nokv snapshot compare for two different paths."}, footer = {"",
                         "Example: nokv snapshot diff /datasets/imagenet run-42"})
 final class SnapshotDiffCommand extends NamespaceCommand.InMount implements NamespaceCommand.Inspection {
     @Parameters(index = "0", paramLabel = "PATH", description = "The directory.")
@@ -42,11 +45,11 @@ final class SnapshotDiffCommand extends NamespaceCommand.InMount implements Name
     protected Table ask(Namespace namespace) {
         TreeRef later = to == null ? null : SnapshotVersion.tree(namespace, mount(), path, to, 0);
         long last = later == null ? namespace.readVersion() : later.version();
-        long directory = later == null ? SnapshotVersion.present(namespace, mount(), path) : later.directory();
-        long first = SnapshotVersion.findByInode(namespace, mount(), path, directory, from, this::warnOfReplacement);
-        SnapshotVersion.requireSameDirectory(namespace, mount(), path, directory, first, from);
+        long directory = later == null ? NamespacePath.find(namespace, mount(), path).inode() : later.directory();
+        ResolvedPath first = SnapshotVersion.locate(namespace, mount(), path, from);
         List<Difference> all = new ArrayList<>();
-        try (Rows<Difference> rows = namespace.diff(mount(), directory, first, last, _ -> {})) {
+        try (Rows<Difference> rows = ReplacedDirectory.diff(namespace, first.path(), first.version(),
+                new TreeRef(mount(), directory, last), _ -> {})) {
             for (Difference next = rows.next(); next != null; next = rows.next()) {
                 all.add(next);
             }

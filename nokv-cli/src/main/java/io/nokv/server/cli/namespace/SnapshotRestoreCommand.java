@@ -1,9 +1,12 @@
 package io.nokv.server.cli.namespace;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.RestoreResult;
+import io.nokv.fsmeta.api.PathRestore;
+import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.fsmeta.api.RestoreResult.Missing;
 import io.nokv.server.cli.support.NamespaceCommand;
+import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.log.Amounts;
@@ -12,12 +15,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code nokv snapshot restore}: a tree as it was. */
+/** {@code nokv snapshot restore}. */
 @Command(name = "restore", description = {
-        "Reverts a directory tree to an earlier version.",
-        "Only the differences are written. Entries are matched by inode number, and a large restore commits in batches. Use "
-                + "nokv snapshot rollback for a single file, for a directory that was replaced by another, or if the change must be "
-                + "one transaction."}, footer = {
+        "Gives a path its state at an earlier version, and changes nothing elsewhere.",
+        "It also works after the directory was renamed, replaced or deleted. Entries keep their inode numbers where possible, and "
+                + "displaced entries go to the trash. A large restore commits in batches, and resumes after a crash."}, footer = {
                         "", "Example: nokv snapshot restore /datasets/imagenet run-42"})
 final class SnapshotRestoreCommand extends NamespaceCommand.InMount {
     /** As people type it. */
@@ -25,10 +27,10 @@ final class SnapshotRestoreCommand extends NamespaceCommand.InMount {
         refuse, skip, recreate
     }
 
-    @Parameters(index = "0", paramLabel = "PATH", description = "The directory.")
+    @Parameters(index = "0", paramLabel = "PATH", description = "The directory or file.")
     private String path;
 
-    @Parameters(index = "1", paramLabel = "VERSION", description = "The label of a snapshot that covers the directory, a version number, or a time such as "
+    @Parameters(index = "1", paramLabel = "VERSION", description = "The label of a snapshot that covers the path, a version number, or a time such as "
             + "2026-01-31T08:30:00Z.")
     private String version;
 
@@ -37,22 +39,25 @@ final class SnapshotRestoreCommand extends NamespaceCommand.InMount {
             + "refuse fails the restore, skip omits them, and recreate creates them with only their attributes. Default: refuse.")
     private MissingFiles missing = MissingFiles.refuse;
 
+    private final Terminal terminal;
+
     SnapshotRestoreCommand(Terminal terminal) {
         super(terminal);
+        this.terminal = terminal;
     }
 
     @Override
     protected Table ask(Namespace namespace) {
-        long directory = SnapshotVersion.present(namespace, mount(), path);
-        long wanted = SnapshotVersion.findByInode(namespace, mount(), path, directory, version,
-                this::warnOfReplacement);
-        if (directory == 0) {
-            directory = SnapshotVersion.removedDirectory(namespace, mount(), path, wanted, version);
-        } else {
-            SnapshotVersion.requireSameDirectory(namespace, mount(), path, directory, wanted, version);
+        ResolvedPath found = SnapshotVersion.locate(namespace, mount(), path, version);
+        long wanted = found.version();
+        PathRestore.Result result = namespace.restorePath(mount(),
+                PathRestore.resolve(namespace, mount(), NamespacePath.bytes(path), found.path().bytes(), wanted, true,
+                        Missing.valueOf(missing.name().toUpperCase(Locale.ROOT))),
+                _ -> {});
+        result.warning().ifPresent(text -> terminal.warn(WarningCode.OMITTED_OBJECTS, text));
+        if (result.changes() > 0) {
+            ImportedBytes.warn(terminal, namespace, mount(), path, result.commitVersion());
         }
-        RestoreResult result = namespace.restoreSubtree(mount(), directory, wanted,
-                Missing.valueOf(missing.name().toUpperCase(Locale.ROOT)), _ -> {});
         explain("Restored " + path + " to " + version + " with " + Amounts.count(result.changes(), "change", "changes")
                 + "."
                 + (result.missing() == 0

@@ -14,8 +14,8 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nokv snapshot rollback}. */
 @Command(name = "rollback", description = {"Makes a path hold what it held at an earlier version, in one transaction.",
-        "It also works after the directory was replaced. Replaced entries go to the trash. Use nokv snapshot restore to take "
-                + "entries back from the trash with their inode numbers, or if the change is too large for one transaction."}, footer = {
+        "It is nokv snapshot restore with --missing-files recreate, except that it fails if the change is too large for one "
+                + "transaction."}, footer = {
                         "",
                         "Example: nokv snapshot rollback /datasets/imagenet run-42"})
 final class SnapshotRollbackCommand extends NamespaceCommand.InMount {

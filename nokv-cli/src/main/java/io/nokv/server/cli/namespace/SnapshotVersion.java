@@ -1,7 +1,5 @@
 package io.nokv.server.cli.namespace;
 
-import io.nokv.fsmeta.api.ContentSearch;
-import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.LabelResolver;
 import io.nokv.fsmeta.api.Namespace;
@@ -20,7 +18,6 @@ import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves the version argument of a snapshot command: a label, a version number or a time. */
@@ -110,54 +107,5 @@ public final class SnapshotVersion {
         long version = ((time.toEpochMilli() + 1) << TxnRunner.LOGICAL_BITS) - 1;
         // The latest version of an idle database is older than the present time.
         return time.isAfter(Instant.now()) ? version : Math.min(version, namespace.readVersion());
-    }
-
-    /** Returns the inode at {@code path} now, or 0 if there is none. */
-    static long present(Namespace namespace, String mount, String path) {
-        Entry entry = orNull(() -> NamespacePath.find(namespace, mount, path));
-        return entry == null ? 0 : entry.inode();
-    }
-
-    /**
-     * Fails unless {@code present} exists now and existed at {@code version}. If the path named a directory then, the message says how to get it
-     * back.
-     */
-    static void requireSameDirectory(Namespace namespace, String mount, String path, long present, long version,
-            String text) {
-        if (present != 0 && orNull(() -> namespace.lookupInode(mount, present, version)) != null) {
-            return;
-        }
-        namespace.lookupPath(mount, NamespacePath.bytes(path), true, version);
-        throw new CommandFailure(ExitCode.FAILED,
-                "NOT_FOUND: directory " + path + " was removed or renamed since " + text
-                        + "; use nokv snapshot compare or rollback, which go by path, restore it with nokv trash restore, or copy it with nokv snapshot clone "
-                        + path + " "
-                        + text + " NEW_PATH");
-    }
-
-    /** Returns the inode that {@code path} had at {@code version}, if it has been removed since and a restore can bring it back. */
-    static long removedDirectory(Namespace namespace, String mount, String path, long version, String text) {
-        long directory = namespace.lookupPath(mount, NamespacePath.bytes(path), true, version).inode();
-        Entry at = orNull(() -> namespace.lookupInode(mount, directory, 0));
-        while (at != null && at.parent() != at.inode()) {
-            long parent = at.parent();
-            at = orNull(() -> namespace.lookupInode(mount, parent, 0));
-        }
-        boolean renamed = at != null && at.inode() == Namespace.ROOT_INODE;
-        if (renamed || !ContentSearch.hasReferences(namespace.contents(), mount, directory, version)) {
-            requireSameDirectory(namespace, mount, path, 0, version, text);
-        }
-        return directory;
-    }
-
-    private static @Nullable Entry orNull(Supplier<Entry> lookup) {
-        try {
-            return lookup.get();
-        } catch (NamespaceException e) {
-            if (e.reason() != Reason.NOT_FOUND && e.reason() != Reason.NOT_A_DIRECTORY) {
-                throw e;
-            }
-            return null;
-        }
     }
 }

@@ -332,7 +332,7 @@ public final class MountChanges {
         return state.record().has(MountOption.PRIVATE_FILES);
     }
 
-    PrivateEntries privateEntries() {
+    public PrivateEntries privateEntries() {
         admit();
         return state.record().privateEntries();
     }

@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.snapshot.TreeWork;
 import io.nokv.fsmeta.merge.Pair;
 import io.nokv.fsmeta.merge.PathComparison;
 import io.nokv.fsmeta.merge.TreePath;

@@ -19,6 +19,7 @@ import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.exec.request.Transactions;
+import io.nokv.fsmeta.exec.snapshot.TreeWork;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.merge.Pair;
 import io.nokv.fsmeta.merge.PathComparison;

@@ -7,7 +7,6 @@ import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
-import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.MergeOptions;
 import io.nokv.fsmeta.api.MergeOptions.Winner;
 import io.nokv.fsmeta.api.MergeResult;
@@ -16,7 +15,6 @@ import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.RollbackResult;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.QuotaCheck;
 import io.nokv.fsmeta.exec.content.Horizons;
@@ -26,6 +24,7 @@ import io.nokv.fsmeta.exec.request.Transactions;
 import io.nokv.fsmeta.exec.snapshot.PathSelection;
 import io.nokv.fsmeta.exec.snapshot.SubtreeClone;
 import io.nokv.fsmeta.exec.snapshot.TreeSide;
+import io.nokv.fsmeta.exec.snapshot.TreeWork;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.trash.Reclaimer;
 import io.nokv.fsmeta.merge.MergePlan;
@@ -45,12 +44,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges and rollbacks, each as one transaction. A merge checks every row of the origin that it has read, so a concurrent change of such a row makes it
+ * The merges of drafts, each as one transaction. A merge checks every row of the origin that it has read, so a concurrent change of such a row makes it
  * compare again. Thread-safe.
  */
 public final class TreeMerges {
-    private static final int MAX_PLANNED_ROLLBACK_NAMES = 10_000;
-
     private final TxnRunner runner;
     private final Ports ports;
     private final Attempts attempts;
@@ -296,8 +293,7 @@ public final class TreeMerges {
             checkPath(changes, now, draft.origin());
             long count = write(changes, new Pair<>(TreePath.TOP, target.entry().name(), target, source),
                     MergeWriter.Edit.of(plan, target.entry().parent()),
-                    changed,
-                    ChangedEntries.UNKNOWN, work);
+                    changed, work);
             DraftTable.setBase(changes.txn, now.mount, row, draft.at(reviewed),
                     MergedPaths.sample(plan.edits, row.mergedPaths()));
             if (label != null) {
@@ -344,82 +340,18 @@ public final class TreeMerges {
         }
     }
 
-    /** Implements {@link Namespace#rollback(String, long, long, long, FileName, LongConsumer)}. */
-    public RollbackResult rollback(String mount, long inode, long version, long directory, @Nullable FileName name,
-            LongConsumer progress) {
-        runner.awaitDurable();
-        View view = version == 0 ? runner.latest() : runner.viewAt(version);
-        try (History.Retention _ = runner.history().retain(view.version(), "rollback");
-                TreeWork work = new TreeWork(ports, progress)) {
-            TreeNode source = new TreeNode.Reader(mounts.reads(view, mount)).inode(inode);
-            Attempts.Done<RollbackResult> done = keepingBlobs(source, false, () -> transactions.runLarge(
-                    changes -> attemptRollback(changes, source, directory, name, work), _ -> false,
-                    () -> work.accept(0)));
-            return new RollbackResult(done.version(), done.value().changes(), done.value().notRestored());
-        }
-    }
-
-    private RollbackResult attemptRollback(ChangeSet changes, TreeNode source, long directory, @Nullable FileName name,
-            TreeWork work) {
-        String mount = source.reader().reads().mountName;
-        NamespaceReads now = mounts.reads(runner.viewAt(changes.txn.version()), mount);
-        now.requireDirectory(directory);
-        requireLive(now, directory, "the target of the rollback", "");
-        if (name == null && !TreeNode.isDirectory(source)) {
-            throw new NamespaceException(Reason.NOT_A_DIRECTORY, "cannot roll back directory " + directory
-                    + " of mount " + mount + " to inode " + source.inode() + ", which is not a directory");
-        }
-        if (name != null && directory == Namespace.ROOT_INODE && name.equals(NamespaceReads.TRASH_NAME)
-                && now.dentry(directory, name) == null) {
-            throw new NamespaceException(Reason.NOT_PERMITTED, "cannot roll back the trash of mount " + mount);
-        }
-        work.close();
-        TreeNode.Reader reader = new TreeNode.Reader(now, key -> check(changes, key));
-        TreeNode target = name == null ? reader.inode(directory) : reader.lookup(directory, List.of(name)).getFirst();
-        Pair<TreeNode> tops = new Pair<>(TreePath.TOP, name, target, source);
-        ChangedEntries changed = target == null
-                ? ChangedEntries.UNKNOWN
-                : ChangedEntries.between(target, source, runner, work);
-        List<MergeWriter.Edit> edits = planRollback(tops, changed, directory, work);
-        checkPath(changes, now, directory);
-        long count = write(changes, tops, edits, changed, changed, work);
-        NamespaceReads result = changes.on(mount).reads;
-        if (!TreeNode.isDirectory(source)) {
-            return new RollbackResult(0, count, count == 0 && source.type() == FileType.SYMLINK
-                    ? List.of(
-                            "the files behind the unchanged symlink (end the path with / to roll back a directory there)")
-                    : List.of());
-        }
-        TreeNode top = new TreeNode.Reader(result)
-                .inode(name == null ? directory : result.requireDentry(directory, name).inode());
-        SuccessorGrants.requireNoExposure(source, top, now);
-        return new RollbackResult(0, count, LostObjects.describe(source, top, now));
-    }
-
-    /**
-     * Returns the edits that make one tree like another.
-     *
-     * @param tops the target as {@code before}, and the source as {@code after}
-     * @param directory contains the target
-     */
-    static List<MergeWriter.Edit> planRollback(Pair<TreeNode> tops, ChangedEntries changed, long directory,
-            TreeWork work) {
-        // One edit of the whole tree needs no memory for each change. Separate edits preserve more hard links.
-        return changed.hasAtMost(MAX_PLANNED_ROLLBACK_NAMES)
-                ? MergeWriter.Edit
-                        .of(new MergePlan<>(new DraftSides(changed, null, work), tops.before(), Winner.DRAFT, work)
-                                .compute(tops), directory)
-                : List.of(new MergeWriter.Edit(directory, tops, true));
+    /** Keeps the blobs below an inode at the version of {@code reads} while {@code action} runs. */
+    public <T> T keepingBlobs(NamespaceReads reads, long inode, Supplier<T> action) {
+        return keepingBlobs(new TreeNode.Reader(reads).inode(inode), false, action);
     }
 
     /** Returns the number of changes. */
     private static long write(ChangeSet changes, Pair<TreeNode> tops, List<MergeWriter.Edit> edits,
-            ChangedEntries sinceBase,
-            ChangedEntries differing, TreeWork work) {
+            ChangedEntries sinceBase, TreeWork work) {
         String mount = Objects.requireNonNull(tops.after()).reader().reads().mountName;
         changes.deferQuotas();
         EntryWriter writer = new EntryWriter(changes, mount, work::report);
-        new MergeWriter(writer, tops, edits, differing, work).run(sinceBase.renames());
+        new MergeWriter(writer, tops, edits, ChangedEntries.UNKNOWN, work).run(sinceBase.renames());
         requireFits(changes, mount);
         return writer.count();
     }

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.exec.mount.Attachments;
 import io.nokv.fsmeta.exec.mount.OwnedRows;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
+import io.nokv.fsmeta.exec.snapshot.TreeWork;
 import io.nokv.fsmeta.merge.Pair;
 import io.nokv.fsmeta.record.RowKind;
 import java.util.HashSet;

@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.MergeOptions.Winner;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -11,6 +12,8 @@ import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.exec.snapshot.TreeSide;
+import io.nokv.fsmeta.exec.snapshot.TreeWork;
+import io.nokv.fsmeta.merge.MergePlan;
 import io.nokv.fsmeta.merge.Pair;
 import io.nokv.fsmeta.merge.PathComparison;
 import io.nokv.fsmeta.merge.TreePath;
@@ -31,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * holds. The attributes of the top directory belong to the dataset, and so stay.
  */
 final class VersionWriter {
+    private static final int MAX_PLANNED_NAMES = 10_000;
+
     private static final int PATHS_IN_MESSAGE = 10;
     private static final int EXECUTABLE = 0100;
 
@@ -78,7 +83,7 @@ final class VersionWriter {
             ChangedEntries changed = ChangedEntries.between(live.top, parent, runner, work);
             requirePermissions(tops, changed);
             new MergeWriter(entryWriter(), tops,
-                    TreeMerges.planRollback(tops, changed, live.top.entry().parent(), work),
+                    planEdits(tops, changed, live.top.entry().parent(), work),
                     changed, work).run(changed.renames());
         }
         remover.beginEdits();
@@ -224,5 +229,21 @@ final class VersionWriter {
     private static String sample(List<byte[]> paths) {
         return paths.stream().limit(PATHS_IN_MESSAGE).map(NameEscapes::escape).collect(Collectors.joining(", "))
                 + (paths.size() > PATHS_IN_MESSAGE ? " and " + (paths.size() - PATHS_IN_MESSAGE) + " more" : "");
+    }
+
+    /**
+     * Returns the edits that make one tree like another.
+     *
+     * @param tops the target as {@code before}, and the source as {@code after}
+     * @param directory contains the target
+     */
+    private static List<MergeWriter.Edit> planEdits(Pair<TreeNode> tops, ChangedEntries changed, long directory,
+            TreeWork work) {
+        // One edit of the whole tree needs no memory for each change. Separate edits preserve more hard links.
+        return changed.hasAtMost(MAX_PLANNED_NAMES)
+                ? MergeWriter.Edit
+                        .of(new MergePlan<>(new DraftSides(changed, null, work), tops.before(), Winner.DRAFT, work)
+                                .compute(tops), directory)
+                : List.of(new MergeWriter.Edit(directory, tops, true));
     }
 }

@@ -6,11 +6,13 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView.EntryKey;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RestoreResult.Missing;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.change.AuthorityFence;
 import io.nokv.fsmeta.exec.change.ChangeSet;
@@ -54,7 +56,9 @@ final class Restoration {
     private final String mount;
     private final TreeSide then;
     private final Missing missing;
-    private final boolean fromItself;
+    private final RestoreRequest request;
+    private final RestoreTarget target;
+    private final Set<Long> detached;
 
     /** Where entries are that were put aside, by where they were. */
     private final TentativeMap<EntryKey, EntryKey> moved = new TentativeMap<>();
@@ -76,15 +80,31 @@ final class Restoration {
     private int count;
     // These caches keep a transaction from reading all names of a file once for each name.
     private final Map<Long, Deque<EntryKey>> spareNames = new HashMap<>();
+    private final Map<Long, Boolean> linkedOutside = new HashMap<>();
     /** The inodes that this transaction has given a name in the tree. */
     private final Set<Long> placed = new HashSet<>();
 
-    /** @param then what is wanted; @param fromItself whether nothing else comes back than what is in the tree or was removed there */
-    Restoration(String mount, TreeSide then, Missing missing, boolean fromItself) {
-        this.mount = mount;
-        this.then = then;
+    Restoration(RestorePlan plan, Missing missing) {
+        this.request = plan.request;
+        this.mount = request.mount();
+        this.then = plan.then.caching();
+        this.target = plan.target;
+        this.detached = plan.detached;
         this.missing = missing;
-        this.fromItself = fromItself;
+        if (target.vacancy() == null && target.now().top() != then.top()) {
+            standIn(then.top(), target.now().top());
+            keep();
+        }
+    }
+
+    /** Returns the inode that stands for the earlier top. */
+    private long top() {
+        return standIns.getOrDefault(then.top(), then.top());
+    }
+
+    /** Returns the number of changes in this transaction so far. */
+    int count() {
+        return count;
     }
 
     /** Goes on in another transaction, or in the same one that runs again. */
@@ -97,6 +117,7 @@ final class Restoration {
         touched.clear();
         aside.clear();
         spareNames.clear();
+        linkedOutside.clear();
         placed.clear();
         count = 0;
         changes = next;
@@ -113,7 +134,7 @@ final class Restoration {
             RowPrefetch current = rowsOf(rows, m.prefetch());
             current.removals().run();
             rowsOf(rows, new RowPrefetch(then.reads)).run();
-            BlobReferences.prefetch(reads, rows.stream().filter(SubtreeRestore::mayNeedContent)
+            BlobReferences.prefetch(reads, rows.stream().filter(RestorePlan::mayNeedContent)
                     .flatMap(row -> StoredContent.of(then.reads, row.inode()).record().extents().stream()));
         }
     }
@@ -122,7 +143,7 @@ final class Restoration {
     static RowPrefetch rowsOf(List<Found> rows, RowPrefetch into) {
         for (Found row : rows) {
             into.inode(row.inode());
-            Stream.of(row.before(), row.after()).filter(Objects::nonNull)
+            Stream.of(row.before(), row.after()).filter(place -> place != null && place.parent() != 0)
                     .forEach(place -> into.name(place.parent(), place.name()).inode(place.parent()));
         }
         return into.ancestors(true);
@@ -147,38 +168,65 @@ final class Restoration {
 
     /** Gives the inode of {@code row} the name that it had. */
     void place(Found row) {
-        Place wanted = row.after();
-        long parent = standIns.getOrDefault(wanted.parent(), wanted.parent());
+        boolean isTop = row.after().parent() == 0;
+        EntryKey wanted = isTop
+                ? Objects.requireNonNull(target.vacancy())
+                : new EntryKey(standIns.getOrDefault(row.after().parent(), row.after().parent()), row.after().name());
+        long parent = wanted.parent();
+        if (request.isByPath() && !isTop && !isWithin(parent, false)) {
+            throw new NamespaceException(Reason.NOT_FOUND, "cannot restore " + NameEscapes.escape(row.after().path())
+                    + ": its directory has left the tree during the restore; repeat the restore");
+        }
         long inode = standIns.getOrDefault(row.inode(), row.inode());
         NamespaceReads.Found there = reads.dentry(parent, wanted.name());
-        if (there != null && there.inode() == inode) {
+        boolean isUsable = !detached.contains(inode) && (isTop || inode != top());
+        if (isUsable && there != null && there.inode() == inode) {
             stays(there);
             return;
         }
         // Of a file with several names another step may have taken the one that is meant.
-        EntryKey from = row.before() != null && has(at(row.before()), inode)
-                ? at(row.before())
-                : spareName(row.inode(), inode);
+        EntryKey from = !isUsable
+                ? null
+                : row.before() != null && has(at(row.before()), inode)
+                        && (!request.isByPath() || isWithin(at(row.before()).parent(), true))
+                                ? at(row.before())
+                                : spareName(row.inode(), inode);
         if (from != null) {
             putAside(there);
-            apply(new Mutation.Rename(mount, from.parent(), from.name(), mount, parent, wanted.name(),
-                    Mutation.RenameMode.NO_REPLACE));
+            confirm(row, apply(new Mutation.Rename(mount, from.parent(), from.name(), mount, parent, wanted.name(),
+                    Mutation.RenameMode.NO_REPLACE)));
             removeIfEmptyHolder(from.parent());
             touched.add(from.parent());
             placed.add(inode);
-        } else if (placed.contains(inode) || isLinkable(row.inode(), inode)) {
+        } else if (isUsable && (placed.contains(inode) || isLinkable(row.inode(), inode))) {
             placed.add(inode);
             putAside(there);
-            apply(new Mutation.Link(mount, inode, parent, wanted.name()));
+            confirm(row, apply(new Mutation.Link(mount, inode, parent, wanted.name())));
         } else {
-            replace(row, parent, there);
+            replace(row, wanted, there);
         }
-        touched.add(parent);
+        if (!isTop) {
+            touched.add(parent);
+        }
+    }
+
+    /** Gives an entry of an index its real path again. A rename or a link drops it, but this one has returned the entry to where a scan had found it. */
+    private void confirm(Found row, Attributes is) {
+        if (is.facts().isUnconfirmed() && target.isFormerPath()) {
+            SourceFacts was = then.reads.getAttr(row.inode()).facts();
+            if (was.source() == is.facts().source() && !was.isUnconfirmed()) {
+                changes.apply(Mutation.SetAttr.refresh(mount, is.inode(), null, is.facts().withUnconfirmed(false)));
+            }
+        }
+    }
+
+    private SourceFacts factsOf(Attributes was) {
+        return target.isFormerPath() ? was.facts() : was.facts().unmapped();
     }
 
     /** Removes a trash directory whose entry was taken out, because it counts against the quota of the mount. */
     private void removeIfEmptyHolder(long directory) {
-        if (directory != then.top() && !then.hasDirectory(directory) && reads.parentOf(directory) == Inodes.TRASH
+        if (directory != top() && !then.hasDirectory(directory) && reads.parentOf(directory) == Inodes.TRASH
                 && reads.requireDirectory(directory).state().entries() == 0) {
             changes.apply(new Mutation.RemoveDir(mount, Inodes.TRASH, reads.entryOf(directory).name()));
         }
@@ -221,13 +269,19 @@ final class Restoration {
         return has.filter(name -> !had.contains(name) && isWithin(name.parent(), true)).toList();
     }
 
-    /** Whether a directory is in the tree now, or, when that will do, in the trash, unless the tree is there itself. */
+    /** Returns whether a directory is in the tree now, or, with {@code orTrash}, in a part of the trash that the restore may take from. */
     private boolean isWithin(long directory, boolean orTrash) {
-        if (orTrash && fromItself) {
-            return new TreeOrigin(changes.shared.mounts, reads, then.top()).has(directory);
-        }
-        long at = reads.ancestors().nearestOrRoot(directory, above -> above == then.top());
-        return at == then.top() || orTrash && at == Inodes.TRASH && reads.rootOf(then.top()) != at;
+        long top = top();
+        // A top that has yet to get its name is elsewhere.
+        boolean hasTop = isTopInPlace();
+        long at = reads.ancestors().nearestOrRoot(directory, above -> hasTop && above == top);
+        return (hasTop && at == top) || (orTrash && at == Inodes.TRASH
+                && RestoreTarget.isInReach(changes.shared.mounts, request, reads, directory)
+                && (request.origin() != 0 || !hasTop || !then.hasDirectory(then.top()) || reads.rootOf(top) != at));
+    }
+
+    private boolean isTopInPlace() {
+        return target.vacancy() == null || has(target.vacancy(), top());
     }
 
     /** Whether the inode is there and had, or has, other names than the one that it lacks. */
@@ -237,14 +291,14 @@ final class Restoration {
             return false;
         }
         State state = then.state(original);
-        return !fromItself && state.links() > state.places().size()
+        return request.origin() == 0 && state.links() > state.places().size()
                 || reads.parentsOf(inode).stream().anyMatch(parent -> isWithin(parent, true));
     }
 
     /** Finds something else for an inode that is gone or elsewhere. */
-    private void replace(Found row, long parent, NamespaceReads.Found there) {
+    private void replace(Found row, EntryKey wanted, NamespaceReads.Found there) {
         Attributes was = then.reads.getAttr(row.inode());
-        boolean recreates = row.type() != FileType.FILE || missing == Missing.RECREATE
+        boolean recreates = row.type() != FileType.FILE || missing == Missing.RECREATE || RestorePlan.isIndexed(was)
                 || StoredContent.of(then.reads, row.inode()).hasReferences();
         if (recreates && there != null && canStandFor(row.inode(), there, was)) {
             standIn(row.inode(), there.inode());
@@ -261,10 +315,10 @@ final class Restoration {
             return;
         }
         putAside(there);
-        standIn(row.inode(), apply(new Mutation.Create(mount, parent, row.after().name(),
+        standIn(row.inode(), apply(new Mutation.Create(mount, wanted.parent(), wanted.name(),
                 new NewInode(was.type(), was.mode(), was.uid(), was.gid(), was.target() == null ? was.size() : 0,
                         was.rdev(), new NewInode.Times(was.atimeNs(), was.mtimeNs(), changes.nowNs), was.target())
-                        .withFacts(was.facts()).withCreator(PrivateChanges.creatorOfCopy(changes, then.reads, was))))
+                        .withFacts(factsOf(was)).withCreator(PrivateChanges.creatorOfCopy(changes, then.reads, was))))
                 .inode());
     }
 
@@ -284,14 +338,31 @@ final class Restoration {
         return is.type() == was.type()
                 && is.rdev() == was.rdev() && Arrays.equals(is.target(), was.target())
                 && (is.isDirectory() || is.linkCount() <= then.state(original).places().size())
-                && !originals.contains(there.inode()) && then.state(there.inode()) == null;
+                && !originals.contains(there.inode()) && then.state(there.inode()) == null
+                && (!request.isByPath() || is.isDirectory() || losesNothing(original, is, was));
+    }
+
+    /** Returns whether the restore would overwrite no bytes of a file, and change nothing under a name outside the tree. */
+    private boolean losesNothing(long original, Attributes is, Attributes was) {
+        if (is.linkCount() > 1 && !reads.parentsOf(is.inode()).stream().allMatch(parent -> isWithin(parent, true))) {
+            return false;
+        }
+        if (is.type() != FileType.FILE) {
+            return true;
+        }
+        StoredContent has = StoredContent.of(reads, is.inode());
+        StoredContent had = StoredContent.of(then.reads, original);
+        // An interrupted restore leaves files that have their size and mtime, but not all of their content.
+        return is.size() == was.size() && ((has.hasReferences() && had.isSameAs(has))
+                || (is.mtimeNs() == was.mtimeNs() && (!has.hasReferences() || had.record().isPaged())));
     }
 
     static NamespaceException gone(Found row, long files) {
-        return new NamespaceException(Reason.NOT_FOUND,
-                "cannot restore " + files + " files, starting with " + NameEscapes.escape(row.after().path())
-                        + ": its inode " + row.inode() + " was deleted or moved out of the directory; "
-                        + "use the missing-files option to skip or recreate such files");
+        byte[] path = row.after().path();
+        return new NamespaceException(Reason.NOT_FOUND, "cannot restore "
+                + (path.length == 0 ? "the file" : files + " files, starting with " + NameEscapes.escape(path))
+                + ": it has no content reference, and its inode " + row.inode()
+                + " was deleted or is in use elsewhere; choose to skip or to recreate missing files");
     }
 
     /** @param there null for nothing */
@@ -320,7 +391,12 @@ final class Restoration {
         if ((row.after() != null && !onlyName) || !isWithin(at.parent(), onlyName)) {
             return;
         }
-        if (onlyName) {
+        if (onlyName && request.isByPath() && isLinkedOutside(row.inode())) {
+            // An unlink would change the file's number of links outside the tree.
+            if (isWithin(at.parent(), false)) {
+                moveToTrash(at, row.before().name(), false);
+            }
+        } else if (onlyName) {
             apply(new Mutation.Unlink(mount, at.parent(), at.name()));
             removeIfEmptyHolder(at.parent());
         } else if (trialHolder != 0) {
@@ -335,11 +411,16 @@ final class Restoration {
         touched.add(at.parent());
     }
 
+    private boolean isLinkedOutside(long file) {
+        return linkedOutside.computeIfAbsent(file, _ -> reads.parentsOf(file).stream()
+                .anyMatch(parent -> !isWithin(parent, false) && reads.rootOf(parent) == Namespace.ROOT_INODE));
+    }
+
     /** Returns whether the restored version has this name for the inode. */
     private boolean isWanted(EntryKey name, long inode) {
         long parent = originals.getOrDefault(name.parent(), name.parent());
         NamespaceReads.Found was = then.hasDirectory(parent) ? then.reads.dentry(parent, name.name()) : null;
-        return was != null && was.inode() == originals.getOrDefault(inode, inode);
+        return was != null && was.inode() == originals.getOrDefault(inode, inode) && !detached.contains(inode);
     }
 
     /** Returns the trash directory that holds the entry. See {@link RemoveSubtreePrimitive#move}. */
@@ -358,7 +439,7 @@ final class Restoration {
     /** Gives the inode of {@code row} the attributes that it had. */
     void change(Found row) {
         long inode = standIns.getOrDefault(row.inode(), row.inode());
-        if (!isHere(inode)) {
+        if (!isHere(row.inode(), inode)) {
             return;
         }
         Attributes was = then.reads.getAttr(row.inode());
@@ -369,7 +450,7 @@ final class Restoration {
                 was.isDirectory() ? null : different(was.mtimeNs(), is.mtimeNs()), null);
         if (set.mode() != null || set.uid() != null || set.gid() != null || set.size() != null
                 || set.mtimeNs() != null) {
-            apply(set.withFacts(was.facts()));
+            apply(set.withFacts(factsOf(was)));
         }
         if (row.type() == FileType.FILE) {
             new ContentCopy(mount, StoredContent.of(then.reads, row.inode()), was).start(StoredContent.of(reads, inode))
@@ -389,14 +470,17 @@ final class Restoration {
         }
     }
 
-    private boolean isHere(long inode) {
-        return inode == then.top() || reads.parentsOf(inode).stream().anyMatch(p -> isWithin(p, false));
+    private boolean isHere(long original, long inode) {
+        if (detached.contains(inode)) {
+            return false;
+        }
+        return original == then.top() ? isTopInPlace() : inode != top() && reads.parentsOf(inode).stream().anyMatch(p -> isWithin(p, false));
     }
 
     /** Restores one range of a file with many extents, after {@link #change}. A trial skips it, because it changes no usage. */
     void copyExtents(long original, ContentCopy.Range range) {
         long inode = standIns.getOrDefault(original, original);
-        if (!changes.isTrial() && isHere(inode)) {
+        if (!changes.isTrial() && isHere(original, inode)) {
             new ContentCopy(mount, StoredContent.of(then.reads, original), then.reads.getAttr(original))
                     .copy(range, StoredContent.of(reads, inode)).forEach(this::apply);
         }
@@ -407,9 +491,14 @@ final class Restoration {
         return Objects.equals(was, is) ? null : was;
     }
 
-    /** Moves what is still aside to the trash, and restores the times of the directories whose entries this transaction changed. */
-    void end() {
+    /**
+     * Moves what is still aside to the trash, and restores the times of the directories whose entries this transaction changed.
+     *
+     * @param betweenChanges runs before each of those changes
+     */
+    void end(Runnable betweenChanges) {
         aside.forEach((at, was) -> {
+            betweenChanges.run();
             if (has(at, was.inode())) {
                 boolean mayBeNeeded = was.isDirectory() || then.state(was.inode()) != null
                         || originals.contains(was.inode()) || kept.contains(was.inode());
@@ -418,8 +507,10 @@ final class Restoration {
             }
         });
         for (long directory : touched) {
+            betweenChanges.run();
             long original = originals.getOrDefault(directory, directory);
-            if (then.hasDirectory(original) && reads.directory(directory) != null) {
+            if (then.hasDirectory(original) && standIns.getOrDefault(original, original) == directory
+                    && reads.directory(directory) != null) {
                 long mtime = then.reads.directory(original).state().mtimeNs();
                 if (mtime != reads.directory(directory).state().mtimeNs()) {
                     apply(new Mutation.SetAttr(mount, directory, null, null, null, null, null, mtime, null));

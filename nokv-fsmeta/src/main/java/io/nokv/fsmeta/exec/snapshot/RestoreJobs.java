@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.snapshot;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Mount;
@@ -195,13 +196,14 @@ public final class RestoreJobs {
         job.recordedAt = transactions.run(changes -> write(changes, job)).version();
     }
 
-    private static boolean write(ChangeSet changes, Job job) {
+    private boolean write(ChangeSet changes, Job job) {
         MountChanges m = changes.on(job.mount.name());
         RemoveSubtreePrimitive.makeRoot(m, Inodes.RECLAIMED);
-        XattrPrimitive.set(m, new Mutation.SetXattr(job.mount.name(), Inodes.RECLAIMED, job.name, job.request.encode(),
+        XattrPrimitive.set(m, new Mutation.SetXattr(job.mount.name(), Inodes.RECLAIMED, job.name,
+                job.request.encode(runner.isActive(FormatFeature.PATH_RESTORES)),
                 Mutation.XattrMode.ANY));
         if (!job.resumed) {
-            changes.horizons().pin(m.txn, m.reads, job.request.version(), job.request.directory());
+            changes.horizons().pin(m.txn, m.reads, job.request.version(), job.request.source());
             // The leader checks the lease from now on.
             Topic.TRASH.announce(m.txn, m.mount);
         }
@@ -278,18 +280,15 @@ public final class RestoreJobs {
         }
         job.resumed = true;
         RestoreRequest request = job.request;
-        SubtreeRestore.Trees trees = (version, held) -> {
-            View view = version == 0 ? runner.latest() : runner.viewAt(version);
-            held.add(runner.history().retain(view.version(), "comparison"));
-            return new TreeSide(mounts.reads(view, request.mount()), request.directory());
-        };
-        try {
+        try (History.Retention _ = runner.history().retain(request.version(), "comparison")) {
             Attempts.Done<Boolean> takeover = transactions
                     .run(changes -> changes.txn.get(job.key()) != null && write(changes, job));
             if (takeover.value()) {
                 job.recordedAt = takeover.version();
+                TreeSide then = TreeSide.ofEntry(mounts.reads(runner.viewAt(request.version()), request.mount()),
+                        request.source());
                 CallContext.PLAIN.withEra(request.era()).call(() -> new SubtreeRestore(runner, ports, mounts,
-                        changeSets, this, transactions, trees, request, SubtreeRestore.AT_ONCE, _ -> {}).resume(job));
+                        changeSets, this, transactions, then, request, SubtreeRestore.AT_ONCE, _ -> {}).resume(job));
             }
             return true;
         } catch (NamespaceException | NokvException e) {

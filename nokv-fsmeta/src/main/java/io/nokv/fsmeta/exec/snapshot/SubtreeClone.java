@@ -11,10 +11,7 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
-import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
-import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.change.AuthorityFence;
 import io.nokv.fsmeta.exec.change.BatchSetup;
@@ -145,9 +142,6 @@ public final class SubtreeClone {
     private final Map<Long, List<Xattr>> xattrs = new HashMap<>();
     /** The files of the current transaction whose extents follow in further transactions, by the inode of the copy. */
     private final Map<Long, ContentCopy> large = new LinkedHashMap<>();
-    /** How files without content references are treated. */
-    private RestoreResult.Missing missing = RestoreResult.Missing.RECREATE;
-    private long missingFiles;
     private long top;
     private long copied;
 
@@ -183,32 +177,6 @@ public final class SubtreeClone {
         } finally {
             reclaimer.endCopy(registered, keeper, complete);
         }
-    }
-
-    /** Copies the tree in place of its deleted original. A file without content references is missing, as in any restore. */
-    public RestoreResult restore(RestoreResult.Missing how) {
-        missing = how;
-        run();
-        return new RestoreResult(copied, missingFiles);
-    }
-
-    /** Counts the files without content references, and returns whether an item is left out. */
-    private boolean isLeftOut(Item item) {
-        if (item.entry == null || item.entry.attributes().type() != FileType.FILE) {
-            return false;
-        }
-        StoredContent content = contents.get(item.entry.inode());
-        if (content != null && content.hasReferences()) {
-            return false;
-        }
-        if (missing == RestoreResult.Missing.REFUSE) {
-            throw new NamespaceException(Reason.NOT_FOUND,
-                    "file " + item.entry.name() + " cannot be recovered from the snapshot: inode " + item.entry.inode()
-                            + " has been deleted and had no content references; use the missing-files option to skip"
-                            + " or recreate missing files");
-        }
-        missingFiles++;
-        return missing == RestoreResult.Missing.SKIP;
     }
 
     private long build(FileName keeper, PathSelection selection, ObjLongConsumer<ChangeSet> finish) {
@@ -291,13 +259,12 @@ public final class SubtreeClone {
         }
     }
 
-    private void copy(List<Item> items, TreeSide cached) {
+    private void copy(List<Item> some, TreeSide cached) {
         contents.clear();
-        List<Long> withContent = items.stream().filter(Item::mayHaveContent).map(item -> item.entry.inode()).toList();
+        List<Long> withContent = some.stream().filter(Item::mayHaveContent).map(item -> item.entry.inode()).toList();
         cached.siblings(withContent).contents();
         StoredContent.ofAll(cached.reads, withContent)
                 .forEach(content -> contents.put(content.inode(), content));
-        List<Item> some = items.stream().filter(item -> !isLeftOut(item)).toList();
         List<Mutation> expected = expected(some);
         transactions.run(changes -> {
             linked.drop();

@@ -1,13 +1,14 @@
 package io.nokv.fsmeta.exec.snapshot;
 
-import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
-import io.nokv.fsmeta.api.Contents;
-import io.nokv.fsmeta.api.Difference;
-import io.nokv.fsmeta.api.Difference.Kind;
+import io.nokv.fsmeta.api.Actor;
+import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.PathRestore;
+import io.nokv.fsmeta.api.PrivateEntries;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.RestoreResult.Missing;
@@ -15,38 +16,33 @@ import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.ChangeSets;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.QuotaCheck;
-import io.nokv.fsmeta.exec.content.StoredContent;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.quota.QuotaConfig;
 import io.nokv.fsmeta.exec.quota.UsageReservation;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
-import io.nokv.fsmeta.exec.read.NamespaceReads.FoundInode;
-import io.nokv.fsmeta.exec.read.RowPrefetch;
 import io.nokv.fsmeta.exec.request.Transactions;
+import io.nokv.fsmeta.exec.snapshot.RestorePlan.Step;
 import io.nokv.fsmeta.exec.snapshot.TreeComparison.Found;
-import io.nokv.fsmeta.exec.snapshot.TreeSide.State;
-import io.nokv.fsmeta.record.Inodes;
-import io.nokv.fsmeta.record.RowKey;
-import io.nokv.fsmeta.record.inode.InodeRecord;
+import io.nokv.fsmeta.exec.support.Attempts;
+import io.nokv.fsmeta.exec.support.Limits;
+import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.History.Retention;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
-import java.util.ArrayDeque;
+import io.nokv.fsmeta.txn.View;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Comparator;
-import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.stream.Gatherers;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores a tree to an earlier version: compares, changes what differs, and compares again until nothing does. Quotas apply to the net result, not
+ * Gives a path or a directory an earlier state: compares, changes what differs, and compares again until nothing does. Quotas apply to the net result, not
  * to single steps.
  *
  * <p>A small restore is one transaction. A large one first runs as a trial that is never committed, is recorded as a
@@ -57,16 +53,6 @@ public final class SubtreeRestore {
     public static final int AT_ONCE = 4_000;
     private static final int MOST_PASSES = 10;
     private static final int LEAST = 8;
-    /** The extents that one step copies. It is as many as a small file can have. */
-    private static final int STEP_EXTENTS = Contents.LISTED_EXTENTS;
-
-    /** Finds the tree at a version, 0 for the present one, for as long as it is held. */
-    public interface Trees {
-        TreeSide at(long version, Deque<Retention> held);
-    }
-
-    /** A part of the work, and the difference that it undoes, if there is one. */
-    private record Step(@Nullable Found row, Consumer<Restoration> action) {}
 
     private final TxnRunner runner;
     private final Ports ports;
@@ -74,7 +60,7 @@ public final class SubtreeRestore {
     private final ChangeSets changeSets;
     private final RestoreJobs restores;
     private final Transactions transactions;
-    private final Trees trees;
+    private final TreeSide then;
     private final RestoreRequest request;
     private final String mount;
     private int atOnce;
@@ -92,11 +78,12 @@ public final class SubtreeRestore {
     private @Nullable UsageReservation reservation;
 
     /**
+     * @param then the earlier tree, whose version the caller retains
      * @param atOnce the number of differences up to which a single transaction is used
      * @param progress receives the number of changes so far. An exception from it cancels the restore only before the first change
      */
     public SubtreeRestore(TxnRunner runner, Ports ports, Mounts mounts, ChangeSets changeSets,
-            RestoreJobs restores, Transactions transactions, Trees trees, RestoreRequest request, int atOnce,
+            RestoreJobs restores, Transactions transactions, TreeSide then, RestoreRequest request, int atOnce,
             LongConsumer progress) {
         this.runner = runner;
         this.ports = ports;
@@ -104,16 +91,78 @@ public final class SubtreeRestore {
         this.changeSets = changeSets;
         this.restores = restores;
         this.transactions = transactions;
-        this.trees = trees;
-        this.request = request;
+        this.then = then;
+        this.request = request.at(then.version());
         this.mount = request.mount();
         this.atOnce = atOnce;
         this.progress = progress;
     }
 
+    /** Restores in one transaction if there are few differences, and otherwise in batches. */
     public RestoreResult run() {
         restores.awaitInterrupted(mount);
         return runToEnd();
+    }
+
+    /** Restores in one transaction of any size that the store can commit. The caller keeps the blobs of the earlier version. */
+    public PathRestore.Result runAtomically() {
+        restores.awaitInterrupted(mount);
+        try (TreeWork work = new TreeWork(ports, progress)) {
+            Attempts.Done<Long> done = transactions.runLarge(set -> attempt(set, work), _ -> false,
+                    () -> work.accept(0));
+            return describe(done.version(), new RestoreResult(done.value(), missingFiles));
+        }
+    }
+
+    /** Returns the number of changed paths. A conflict makes the next attempt compare again. */
+    private long attempt(ChangeSet set, TreeWork work) {
+        work.close();
+        RestorePlan plan = plan(runner.viewAt(set.txn.version()), true, work);
+        NamespaceReads now = plan.target.now().reads;
+        for (long at = request.directory(); at != 0; at = now.parentOf(at)) {
+            set.txn.check(Keys.inode(now.mount, at));
+        }
+        set.deferQuotas();
+        Restoration restoration = new Restoration(plan, missing());
+        restoration.begin(set);
+        Set<ByteBuffer> paths = new HashSet<>();
+        for (List<Step> chunk : plan.steps(false).stream().gather(Gatherers.windowFixed(Limits.BATCH)).toList()) {
+            restoration.prefetch(chunk.stream().map(Step::row).filter(Objects::nonNull).toList());
+            for (Step step : chunk) {
+                work.report(paths.size());
+                set.limitMemory(List.of());
+                int before = restoration.count();
+                step.action().accept(restoration);
+                Found row = step.row();
+                if (row != null && restoration.count() != before) {
+                    paths.add(ByteBuffer.wrap((row.after() != null ? row.after() : row.before()).path()));
+                    if (row.type() != FileType.DIRECTORY && row.was()) {
+                        // The attributes of a file with several names are not in the row that a rename writes.
+                        set.txn.check(Keys.inode(now.mount, row.inode()));
+                    }
+                }
+            }
+        }
+        restoration.end(() -> set.limitMemory(List.of()));
+        QuotaCheck.requireNetGrowthFits(set.on(mount), 0);
+        set.limitMemory(List.of());
+        set.requireNotTooLarge();
+        return paths.size();
+    }
+
+    /** Adds to a result what the restore could not bring back. */
+    public PathRestore.Result describe(long commitVersion, RestoreResult result) {
+        NamespaceReads now = mounts.reads(runner.latest(), mount);
+        FileName name = request.name();
+        NamespaceReads.Found entry = name == null ? null : now.dentry(request.directory(), name);
+        List<String> lost = List.of();
+        if (then.hasDirectory(then.top())) {
+            lost = LostObjects.describe(then, name == null ? request.directory() : entry == null ? 0 : entry.inode(),
+                    now);
+        } else if (result.changes() == 0 && then.reads.getAttr(then.top()).type() == FileType.SYMLINK) {
+            lost = List.of("the files behind the unchanged symlink (end the path with / to restore a directory there)");
+        }
+        return new PathRestore.Result(commitVersion, result.changes(), result.missing(), lost);
     }
 
     /** Continues a job that was interrupted. */
@@ -172,28 +221,22 @@ public final class SubtreeRestore {
 
     /** Returns true if nothing had to be changed. */
     private boolean pass(boolean last) {
-        Deque<Retention> held = new ArrayDeque<>();
-        try {
-            TreeSide then = trees.at(request.version(), held);
-            TreeSide now = trees.at(0, held);
-            if (!recorded && changes == 0) {
+        View now = runner.latest();
+        try (Retention _ = runner.history().retain(now.version(), "comparison")) {
+            boolean isFirst = !recorded && changes == 0;
+            if (isFirst) {
                 changeSets.horizons.requireKept(then.reads, then.top());
             }
-            List<Found> rows = differences(now, then);
-            List<Step> extents = extentSteps(rows, then);
-            boolean single = rows.size() + extents.size() <= atOnce && (applied || !recorded);
+            RestorePlan plan = plan(now, isFirst, _ -> reportProgress());
+            boolean single = plan.size() <= atOnce && (applied || !recorded);
             if (!single && job == null) {
-                job = restores.create(then.reads.mount,
-                        new RestoreRequest(mount, then.top(), then.version(), request.missing(),
-                                request.fromItself(), request.era()));
+                job = restores.create(then.reads.mount, request);
             }
-            long files = missingFiles(rows, then);
-            missingFiles = applied ? missingFiles : files;
             long before = changes;
             try {
                 if (single) {
-                    applyAtOnce(steps(rows, extents), then);
-                } else if (!applyInBatches(rows, extents, now, then, last)) {
+                    applyAtOnce(plan);
+                } else if (!applyInBatches(plan, last)) {
                     return false;
                 }
             } catch (NamespaceException e) {
@@ -205,9 +248,23 @@ public final class SubtreeRestore {
             }
             applied = true;
             return changes == before;
-        } finally {
-            held.forEach(Retention::close);
         }
+    }
+
+    /** @param mayReject whether nothing has been changed yet */
+    private RestorePlan plan(View now, boolean mayReject, LongConsumer memory) {
+        RestorePlan plan = new RestorePlan(runner, mounts, request, mounts.reads(now, mount), then, memory);
+        if (!applied) {
+            List<Found> files = plan.missingFiles();
+            if (!files.isEmpty() && missing() == Missing.REFUSE) {
+                throw Restoration.gone(files.getFirst(), files.size());
+            }
+            missingFiles = files.size();
+        }
+        if (mayReject && request.isByPath()) {
+            SuccessorGrants.requireNoExposure(then, plan.target.now());
+        }
+        return plan;
     }
 
     /** Returns whether a step can fail for this reason because others changed the tree since it was compared. */
@@ -238,95 +295,6 @@ public final class SubtreeRestore {
         }
     }
 
-    private List<Found> differences(TreeSide now, TreeSide then) {
-        TreeComparison comparison = new TreeComparison(now.caching(), then.caching(),
-                TouchedInodes.between(now, then, runner,
-                        TouchedInodes.SMALL_TREE, _ -> reportProgress()));
-        List<Found> all = new ArrayList<>();
-        for (List<Found> some = comparison.next(); some != null; some = comparison.next()) {
-            reportProgress();
-            all.addAll(some);
-        }
-        all.addAll(TrashedExtras.of(all, now.reads, then, this::reportProgress));
-        return all;
-    }
-
-    /** How many files cannot be what they were. NOT_FOUND when there must be none. */
-    private long missingFiles(List<Found> rows, TreeSide then) {
-        List<Found> files = new ArrayList<>();
-        NamespaceReads latest = mounts.reads(runner.latest(), mount);
-        for (List<Found> batch : rows.stream().filter(row -> row.kind() == Kind.CREATED && row.type() == FileType.FILE)
-                .gather(Gatherers.windowFixed(AT_ONCE)).toList()) {
-            Restoration.rowsOf(batch, new RowPrefetch(latest)).run();
-            List<Found> gone = batch.stream().filter(row -> isMissing(latest, row, then)).toList();
-            List<StoredContent> contents = StoredContent.ofAll(then.reads, gone.stream().map(Found::inode).toList());
-            // A file with content references is created again.
-            IntStream.range(0, gone.size()).filter(i -> !contents.get(i).hasReferences()).mapToObj(gone::get)
-                    .forEach(files::add);
-        }
-        if (!files.isEmpty() && missing() == Missing.REFUSE) {
-            throw Restoration.gone(files.getFirst(), files.size());
-        }
-        return files.size();
-    }
-
-    private boolean isMissing(NamespaceReads latest, Found row, TreeSide then) {
-        FoundInode found = latest.inode(row.inode());
-        if (found == null) {
-            return true;
-        }
-        if (request.fromItself()) {
-            TreeOrigin origin = new TreeOrigin(mounts, latest, then.top());
-            return latest.parentsOf(row.inode()).stream().noneMatch(origin::has);
-        }
-        if (found.record() instanceof InodeRecord.Located at) {
-            return latest.rootOf(at.parent()) != Inodes.TRASH;
-        }
-        State was = then.state(row.inode());
-        return was.links() <= was.places().size() && latest.linkNames(row.inode(), Integer.MAX_VALUE).stream()
-                .map(RowKey.LinkName::parent).noneMatch(parent -> latest.rootOf(parent) == Inodes.TRASH);
-    }
-
-    static boolean mayNeedContent(Found row) {
-        return row.type() == FileType.FILE
-                && (row.kind() == Kind.CREATED || row.changes().contains(Difference.Change.CONTENT));
-    }
-
-    /** Returns the steps that copy the extents of large files. */
-    private static List<Step> extentSteps(List<Found> rows, TreeSide then) {
-        List<Step> steps = new ArrayList<>();
-        rows.stream().filter(SubtreeRestore::mayNeedContent).map(Found::inode).gather(Gatherers.windowFixed(AT_ONCE))
-                .flatMap(inodes -> StoredContent.ofAll(then.reads, inodes).stream()).forEach(content -> {
-                    long inode = content.inode();
-                    ContentCopy.ranges(content, STEP_EXTENTS)
-                            .forEach(range -> steps.add(new Step(null, r -> r.copyExtents(inode, range))));
-                });
-        return steps;
-    }
-
-    private static List<Step> steps(List<Found> rows, List<Step> extents) {
-        List<Step> steps = new ArrayList<>();
-        rows.stream().filter(row -> row.after() != null && row.kind() != Kind.CHANGED)
-                .sorted(Comparator.comparing(row -> row.after().path(), Bytes.ORDER))
-                .forEach(row -> steps.add(new Step(row, r -> r.place(row))));
-        // Names of what stays first, before the directories that they are in go.
-        // A renamed file keeps its old name if a directory from the trash brought the wanted one along.
-        rows.stream().filter(row -> (row.kind() == Kind.REMOVED && row.is())
-                || (row.kind() == Kind.RENAMED && row.type() != FileType.DIRECTORY))
-                .forEach(row -> steps.add(new Step(row, r -> r.remove(row))));
-        rows.stream().filter(row -> row.kind() == Kind.REMOVED && !row.is())
-                .sorted(Comparator.comparing(row -> row.before().path(), Bytes.ORDER))
-                .forEach(row -> steps.add(new Step(row, r -> r.remove(row))));
-        rows.stream().filter(row -> row.kind() == Kind.CREATED || !row.changes().isEmpty())
-                .forEach(row -> steps.add(new Step(row, r -> r.change(row))));
-        steps.addAll(extents);
-        return steps;
-    }
-
-    private Restoration restoration(TreeSide then) {
-        return new Restoration(mount, then.caching(), missing(), request.fromItself());
-    }
-
     private void runSteps(ChangeSet set, Restoration restoration, List<Step> steps) {
         if (job != null && !set.isTrial()) {
             restores.fence(set, job);
@@ -335,22 +303,23 @@ public final class SubtreeRestore {
         restoration.begin(set);
         restoration.prefetch(steps.stream().map(Step::row).filter(Objects::nonNull).toList());
         for (Step step : steps) {
-            step.action.accept(restoration);
+            step.action().accept(restoration);
             ports.scheduler().makeWay();
             if (set.isTrial()) {
                 set.compactTrial();
                 reportProgress();
             }
         }
-        restoration.end();
+        restoration.end(() -> {});
     }
 
-    private void applyAtOnce(List<Step> steps, TreeSide then) {
+    private void applyAtOnce(RestorePlan plan) {
+        List<Step> steps = plan.steps(false);
         if (steps.isEmpty()) {
             return;
         }
         reportProgress();
-        Restoration restoration = restoration(then);
+        Restoration restoration = new Restoration(plan, missing());
         transactions.run(set -> {
             runSteps(set, restoration, steps);
             QuotaCheck.requireNetGrowthFits(set.on(mount), 0);
@@ -360,16 +329,15 @@ public final class SubtreeRestore {
     }
 
     /** Returns false if concurrent changes made a batch exceed a quota. The next pass then plans again. */
-    private boolean applyInBatches(List<Found> rows, List<Step> extents, TreeSide now, TreeSide then, boolean last) {
+    private boolean applyInBatches(RestorePlan plan, boolean last) {
+        TreeSide now = plan.target.now();
         int size = Math.max(1, atOnce / 4);
         RestoreJobs.Job running = Objects.requireNonNull(job);
         reservation = running.reservation();
         RestoreBatches batches = new RestoreBatches(reservation, size);
         boolean hasQuotas = !QuotaConfig.load(now.reads.view, now.reads.mount, 0).quotas.isEmpty();
-        List<Step> steps = new ArrayList<>(hasQuotas ? freeingSteps(rows, now, then) : List.of());
-        steps.addAll(steps(rows, extents));
-        List<List<Step>> chunks = steps.stream().gather(Gatherers.windowFixed(size)).toList();
-        runTrial(chunks, now, then, batches);
+        List<List<Step>> chunks = plan.steps(hasQuotas).stream().gather(Gatherers.windowFixed(size)).toList();
+        runTrial(chunks, plan, batches);
         if (!recorded) {
             recorded = true;
             restores.record(running);
@@ -379,7 +347,7 @@ public final class SubtreeRestore {
             return batches.reserve(set.on(mount));
         }).value() : null;
         applied = false;
-        Restoration restoration = restoration(then);
+        Restoration restoration = new Restoration(plan, missing());
         List<Step> batch = new ArrayList<>();
         try {
             for (int chunk = 0; chunk < chunks.size(); chunk++) {
@@ -388,7 +356,7 @@ public final class SubtreeRestore {
                     applyBatch(batch, restoration, batches);
                     batch.clear();
                 } else {
-                    batch.add(new Step(null, Restoration::end));
+                    batch.add(new Step(null, r -> r.end(() -> {})));
                 }
             }
         } catch (NamespaceException e) {
@@ -399,42 +367,6 @@ public final class SubtreeRestore {
         }
         releaseReservation();
         return true;
-    }
-
-    /** Returns steps that free quota and depend on no other step. Running them first keeps the batches of a full scope small. */
-    private static List<Step> freeingSteps(List<Found> rows, TreeSide now, TreeSide then) {
-        TreeSet<byte[]> needed = new TreeSet<>(Bytes.ORDER);
-        rows.stream().filter(row -> row.before() != null && (row.is() || row.after() != null))
-                .forEach(row -> needed.add(row.before().path()));
-        List<Step> steps = new ArrayList<>();
-        for (List<Found> batch : rows.stream().filter(row -> row.kind() != Kind.CREATED)
-                .gather(Gatherers.windowFixed(AT_ONCE)).toList()) {
-            Restoration.rowsOf(batch, new RowPrefetch(now.reads)).run();
-            Restoration.rowsOf(batch, new RowPrefetch(then.reads)).run();
-            for (Found row : batch) {
-                if (row.kind() == Kind.REMOVED && !row.is() && isDispensable(row, needed, now, then)) {
-                    steps.add(new Step(row, r -> r.remove(row)));
-                } else if (row.kind() != Kind.REMOVED && !row.changes().isEmpty()
-                        && then.reads.getAttr(row.inode()).size() < now.reads.getAttr(row.inode()).size()) {
-                    steps.add(new Step(row, r -> r.change(row)));
-                }
-            }
-        }
-        return steps;
-    }
-
-    /** Returns whether a new entry can neither stand in for a lost one nor contain something that the restore needs. */
-    private static boolean isDispensable(Found row, TreeSet<byte[]> needed, TreeSide now, TreeSide then) {
-        if (!then.hasDirectory(row.before().parent())
-                || then.reads.dentry(row.before().parent(), row.before().name()) != null) {
-            return false;
-        }
-        if (row.type() != FileType.DIRECTORY) {
-            return now.reads.getAttr(row.inode()).linkCount() == 1;
-        }
-        byte[] below = Bytes.concat(row.before().path(), new byte[]{'/'});
-        byte[] next = needed.ceiling(below);
-        return next == null || !Bytes.startsWith(next, below);
     }
 
     private void releaseReservation() {
@@ -449,15 +381,16 @@ public final class SubtreeRestore {
     }
 
     /** Runs all steps without committing, so that a fence rejects the restore before its first change, and measures their growth. */
-    private void runTrial(List<List<Step>> chunks, TreeSide now, TreeSide then, RestoreBatches batches) {
-        try (Txn txn = runner.begin(now.version())) {
+    private void runTrial(List<List<Step>> chunks, RestorePlan plan, RestoreBatches batches) {
+        try (Txn txn = runner.begin(plan.target.now().version())) {
             ChangeSet trial = changeSets.begin(txn).asTrial();
             try {
                 MountChanges m = trial.on(mount);
-                if (m.quotas().quotas.isEmpty() && m.authorities().isEmpty() && request.era() == 0) {
+                if (m.quotas().quotas.isEmpty() && m.authorities().isEmpty() && request.era() == 0
+                        && !mayBeDenied(m)) {
                     return;
                 }
-                Restoration restoration = restoration(then);
+                Restoration restoration = new Restoration(plan, missing());
                 for (List<Step> chunk : chunks) {
                     runSteps(trial, restoration, chunk);
                     restoration.keep();
@@ -467,6 +400,12 @@ public final class SubtreeRestore {
                 trial.ended();
             }
         }
+    }
+
+    /** Returns whether a step may meet a private file of another login. */
+    private static boolean mayBeDenied(MountChanges m) {
+        Actor actor = CallContext.current().actor();
+        return actor != null && actor.newGuard() != null && m.privateEntries() != PrivateEntries.NONE;
     }
 
     /** Commits the steps, in smaller parts if necessary. A step that concurrent changes made impossible is left to the next pass. */

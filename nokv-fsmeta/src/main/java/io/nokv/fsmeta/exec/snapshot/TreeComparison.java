@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** Compares two versions of a directory's tree, some inodes at a time. Not thread-safe. */
+/** Compares two trees by inode, some inodes at a time. Not thread-safe. */
 public final class TreeComparison {
     /**
      * As a {@link io.nokv.fsmeta.api.Difference}, without attributes.
@@ -105,13 +105,16 @@ public final class TreeComparison {
     }
 
     /** Both in order. Answers the first place that is in both, as it was and as it is. */
-    private static Place[] split(List<Place> were, List<Place> are, List<Place> gone, List<Place> came) {
+    private Place[] split(List<Place> were, List<Place> are, List<Place> gone, List<Place> came) {
         Place[] same = new Place[2];
         int i = 0;
         int j = 0;
         while (i < were.size() || j < are.size()) {
             int order = i == were.size() ? 1 : j == are.size() ? -1 : order(were.get(i), are.get(j));
-            if (order == 0) {
+            if (order == 0 && isBelowOtherTop(were.get(i))) {
+                gone.add(were.get(i++));
+                came.add(are.get(j++));
+            } else if (order == 0) {
                 same = same[0] == null ? new Place[]{were.get(i), are.get(j)} : same;
                 i++;
                 j++;
@@ -122,6 +125,11 @@ public final class TreeComparison {
             }
         }
         return same;
+    }
+
+    /** Returns whether the directory of a name is the top of only one tree, so that the name has two different paths. */
+    private boolean isBelowOtherTop(Place place) {
+        return (place.parent() == before.top()) != (place.parent() == after.top());
     }
 
     private static int order(Place a, Place b) {

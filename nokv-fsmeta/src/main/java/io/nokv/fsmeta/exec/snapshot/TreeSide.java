@@ -28,11 +28,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 
 /** A directory with everything below at one version, asked about single inodes. Not thread-safe. */
 public final class TreeSide {
     private static final long MAX_PATHS_BYTES = 10 << 20;
     private static final int ARRAY_BYTES = 16;
+    private static final long NO_TOP = Long.MIN_VALUE;
     /** The path of a directory elsewhere. */
     private static final byte[] ELSEWHERE = {'/'};
 
@@ -43,7 +45,7 @@ public final class TreeSide {
      * @param path relative to the directory
      */
     public record Place(long parent, FileName name, byte[] path) {
-        private static final Place TOP = new Place(0, null, Bytes.EMPTY);
+        static final Place TOP = new Place(0, null, Bytes.EMPTY);
 
         public EntryKey key() {
             return new EntryKey(parent, name);
@@ -61,21 +63,38 @@ public final class TreeSide {
 
     public final NamespaceReads reads;
     private final long top;
+    private final boolean isDirectory;
     /** Of directories, as far as they were asked for. */
     private final Memo<byte[]> paths = Memo.bounded(MAX_PATHS_BYTES, path -> ARRAY_BYTES + path.length);
 
     /** NOT_FOUND, NOT_A_DIRECTORY. */
     public TreeSide(NamespaceReads reads, long top) {
+        this(reads, top, true);
+    }
+
+    private TreeSide(NamespaceReads reads, long top, boolean isDirectory) {
         this.reads = reads;
         this.top = top;
+        this.isDirectory = isDirectory;
         requireReadable();
+    }
+
+    /** Returns the tree of a directory, or a tree that consists of one other inode. NOT_FOUND. */
+    public static TreeSide ofEntry(NamespaceReads reads, long inode) {
+        return new TreeSide(reads, inode, Inodes.mayBeDirectory(inode) && reads.getAttr(inode).isDirectory());
+    }
+
+    /** Returns a tree without any inode. */
+    static TreeSide empty(NamespaceReads reads) {
+        return new TreeSide(reads, NO_TOP, false);
     }
 
     /** Returns the same tree with a cache for {@link #siblings}. The caller must retain its version. */
     TreeSide caching() {
         return reads.remote() != null
                 ? this
-                : new TreeSide(new NamespaceReads(new RowCache(reads.view), reads.mount, reads.mountName), top);
+                : new TreeSide(new NamespaceReads(new RowCache(reads.view), reads.mount, reads.mountName), top,
+                        isDirectory);
     }
 
     /** Returns a prefetch for these inodes, which does nothing unless this is a result of {@link #caching}. */
@@ -171,7 +190,11 @@ public final class TreeSide {
 
     /** VERSION_TOO_OLD when history at this version may be gone. */
     void requireReadable() {
-        reads.requireDirectory(top);
+        if (isDirectory) {
+            reads.requireDirectory(top);
+        } else if (top != NO_TOP) {
+            reads.getAttr(top);
+        }
     }
 
     /** Null when the inode is not in the tree. */
@@ -181,7 +204,7 @@ public final class TreeSide {
 
     /** Whether the inode is a directory of the tree. */
     public boolean hasDirectory(long inode) {
-        return Inodes.mayBeDirectory(inode) && pathOf(inode) != null;
+        return isDirectory && Inodes.mayBeDirectory(inode) && pathOf(inode) != null;
     }
 
     /** Caches the paths of those {@code inodes} that are directories, with one read per level of the tree. */
@@ -208,6 +231,21 @@ public final class TreeSide {
         });
         directories
                 .forEach(directory -> pathOf(directory, at -> rows.containsKey(at) ? rows.get(at) : reads.inode(at)));
+    }
+
+    /** Returns the inodes of the tree, once for each name. */
+    LongStream inodes(Runnable tick) {
+        LongStream.Builder all = LongStream.builder();
+        if (top != NO_TOP) {
+            all.add(top);
+        }
+        if (isDirectory) {
+            visit(Long.MAX_VALUE, (inode, _) -> {
+                tick.run();
+                all.add(inode);
+            });
+        }
+        return all.build();
     }
 
     /** Relative to the top, whose own is empty; null when the directory is elsewhere or not there. */

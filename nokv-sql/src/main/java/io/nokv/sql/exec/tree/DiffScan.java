@@ -1,15 +1,19 @@
 package io.nokv.sql.exec.tree;
 
 import io.nokv.fsmeta.api.Difference;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.ReplacedDirectory;
 import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.sql.catalog.TableFunction.DiffRow;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.NamespacePath;
 import io.nokv.sql.exec.SnapshotPaths;
 import io.nokv.sql.exec.scan.Source;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 
 /** SNAPSHOT_DIFF: the inodes that may differ are charged to the statement's memory. */
@@ -28,10 +32,11 @@ final class DiffScan implements Source {
         NamespaceView to = x.views().ofSnapshot(a[2]);
         NamespacePath path = NamespacePath.parse(FunctionScans.path(a[0]), x.mount());
         long directory = SnapshotPaths.of(x).directory(path, to).inode();
-        SnapshotPaths.of(x).checkSameDirectory(path, from, directory);
+        NamespacePath former = Objects.requireNonNullElse(SnapshotPaths.of(x).recorded(path, from), path);
         warnOfUncommittedChanges(x, to.version());
         return new DiffScan(
-                x.namespace().diff(path.mount(), directory, x.views().at(from).version(), to.version(), charging(x)),
+                ReplacedDirectory.diff(x.namespace(), EntryPath.of(NameEscapes.unescape(former.path())),
+                        x.views().at(from).version(), new TreeRef(path.mount(), directory, to.version()), charging(x)),
                 path.base());
     }
 

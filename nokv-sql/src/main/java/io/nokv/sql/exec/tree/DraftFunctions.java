@@ -101,10 +101,8 @@ final class DraftFunctions {
         long version = FunctionScans.number(a[1], "version");
         NamespacePath former = SnapshotPaths.of(x).recorded(path, version);
         byte[] bytes = NameEscapes.unescape(path.path());
-        RollbackResult result = former == null
-                ? x.namespace().rollback(path.mount(), bytes, version, _ -> x.tickOfEffect())
-                : PathRollback.run(x.namespace(), path.mount(), bytes, NameEscapes.unescape(former.path()), version,
-                        _ -> x.tickOfEffect());
+        RollbackResult result = PathRollback.run(x.namespace(), path.mount(), bytes,
+                former == null ? null : NameEscapes.unescape(former.path()), version, _ -> x.tickOfEffect());
         result.warning().ifPresent(x.terms().session()::warn);
         return result;
     }

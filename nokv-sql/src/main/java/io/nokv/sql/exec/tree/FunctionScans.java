@@ -5,10 +5,11 @@ import io.nokv.fsmeta.api.DetachedObject;
 import io.nokv.fsmeta.api.Grant;
 import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.JournalQuery;
+import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.PathRestore;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.RestoreResult.Missing;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotSchedule;
@@ -355,8 +356,8 @@ public final class FunctionScans {
         return claimed;
     }
 
-    /** (path, version, missing_files) */
-    private static RestoreResult restore(Execution x, Object[] a) {
+    /** (path, version, missing_files, source_inode) */
+    private static PathRestore.Result restore(Execution x, Object[] a) {
         NamespacePath path = NamespacePath.parse(path(a[0]), x.mount());
         Missing missing = switch (a[2] == null ? "" : ((String) a[2]).toUpperCase(Locale.ROOT)) {
             case "" -> Missing.REFUSE;
@@ -365,10 +366,16 @@ public final class FunctionScans {
             default -> throw SqlState.INVALID_PARAMETER.failure(
                     "the argument missing_files must be SKIP or RECREATE, not " + a[2]);
         };
-        long directory = path.directory(x.views().current()).inode();
         long version = number(a[1], "version");
-        SnapshotPaths.of(x).checkSameDirectory(path, version, directory);
-        return x.namespace().restoreSubtree(path.mount(), directory, version, missing, _ -> x.tickOfEffect());
+        byte[] bytes = NameEscapes.unescape(path.path());
+        NamespacePath former = SnapshotPaths.of(x).recorded(path, version);
+        PathRestore restore = a[3] != null
+                ? PathRestore.ofInode(x.namespace(), path.mount(), bytes, number(a[3], "source_inode"), version, missing)
+                : PathRestore.resolve(x.namespace(), path.mount(), bytes,
+                        former == null ? null : NameEscapes.unescape(former.path()), version, true, missing);
+        PathRestore.Result result = x.namespace().restorePath(path.mount(), restore, _ -> x.tickOfEffect());
+        result.warning().ifPresent(x.terms().session()::warn);
+        return result;
     }
 
     /** (path, to_path, version) */

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
@@ -27,6 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The console's actions in Chromium. The user eve, who may only read, is offered none, and the server rejects her attempt with a superuser's dialog. */
 @Tag(Tier.SYSTEM)
@@ -192,6 +196,30 @@ class ActionsBrowserTest {
             browser.await("body:not(:has(dialog)) button:focus", "Retire");
         }
         perform("history", "main", "Retire", ActionsBrowserTest::nothing, snapshots, "[]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"replaced", "renamed", "trashed", "deleted"})
+    void restoresThePathThatThePageNames(String event) throws Exception {
+        String top = "/" + event;
+        root.write("INSERT INTO files (path) VALUES ('" + top + "/run/config')");
+        namespace.apply(new Mutation.WriteContent("default", inode(top + "/run/config"),
+                new ContentChange.Replace(Content.inline(new byte[]{1}))), null);
+        long parent = inode(top);
+        long version = namespace.snapshotSubtree("default", parent, "").readVersion();
+        root.write("INSERT INTO files (path) VALUES ('" + top + "/run/results.csv')");
+        String rename = "UPDATE files SET path = '" + top + "/run-final' WHERE path = '" + top + "/run'";
+        switch (event) {
+            case "replaced" -> root.write(rename + "; INSERT INTO files (path) VALUES ('" + top + "/run/new')");
+            case "renamed" -> root.write(rename);
+            case "trashed" -> namespace.apply(new Mutation.RemoveSubtree("default", inode(top), FileName.of("run")), null);
+            default -> root.write("DELETE FROM files WHERE path LIKE '" + top + "/%'");
+        }
+        perform("files?path=" + top + "/run&at=" + version, "main", "Restore this version", ActionsBrowserTest::nothing,
+                "SELECT name FROM files WHERE path LIKE '" + top + "/run/%'", "[[\"config\"]]");
+        assertEquals(event.startsWith("re") ? "[[\"config\"],[\"results.csv\"]]" : "[]",
+                rows("SELECT name FROM files WHERE path LIKE '" + top + "/run-final/%' ORDER BY 1"));
+        namespace.retireSnapshot("default", parent, version);
     }
 
     @Test

@@ -36,6 +36,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Indexed entries have the paths that their sources have shown, and no others. Sources can be refreshed in parts, and dropped. */
 @Tag(Tier.SYSTEM)
@@ -199,6 +201,22 @@ class RealPathsTest {
         ok("import ./a --delete");
         assertEquals("", sql(UNKNOWN));
         assertEquals("/c/v /d2/e/g /f /h /t/u", sql(FILES));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"RESTORE_SUBTREE", "ROLLBACK_PATH"})
+    void restoredEntriesOfAnIndexAreNotMissingAndKeepTheirRealPaths(String function) throws Exception {
+        shell("mkdir -p a/{d,t}; touch a/d/{1..250} a/t/u a/f; ln a/f a/link");
+        ok("import ./a --path /a");
+        String all = "SELECT path, source_path FROM files ORDER BY path";
+        String before = sql(all);
+        sql("SELECT * FROM SNAPSHOT_SUBTREE('/a', label => 'v1')");
+        sql("DELETE FROM files WHERE path LIKE '/a/d/%' OR path = '/a/link'");
+        sql("UPDATE files SET path = '/a/g' WHERE path = '/a/f'");
+        ok("rm -r /a/t");
+        assertEquals("0", sql("SELECT " + (function.equals("RESTORE_SUBTREE") ? "missing" : "0") + " FROM " + function
+                + "('/a', 'v1')"));
+        assertEquals(before, sql(all));
     }
 
     @Test

@@ -1,11 +1,11 @@
-package io.nokv.fsmeta.exec.draft;
+package io.nokv.fsmeta.exec.snapshot;
 
 import io.nokv.base.memory.Reservation;
 import io.nokv.base.port.Ports;
 import java.util.function.LongConsumer;
 
 /** The memory and the progress of one call that reads whole trees. Closing it releases the memory, and a further attempt can reserve it again. */
-final class TreeWork implements LongConsumer, AutoCloseable {
+public final class TreeWork implements LongConsumer, AutoCloseable {
     private static final long MEMORY_ALLOWANCE_BYTES = 64 << 10;
 
     private final Ports ports;
@@ -13,7 +13,7 @@ final class TreeWork implements LongConsumer, AutoCloseable {
     private final LongConsumer progress;
     private long changes;
 
-    TreeWork(Ports ports, LongConsumer progress) {
+    public TreeWork(Ports ports, LongConsumer progress) {
         this.ports = ports;
         this.memory = new Reservation(ports.memory().transactions(), MEMORY_ALLOWANCE_BYTES);
         this.progress = progress;
@@ -25,7 +25,7 @@ final class TreeWork implements LongConsumer, AutoCloseable {
         report(changes);
     }
 
-    void report(long done) {
+    public void report(long done) {
         changes = done;
         progress.accept(done);
         ports.scheduler().makeWay();

@@ -1,19 +1,19 @@
-package io.nokv.fsmeta.exec.draft;
+package io.nokv.fsmeta.exec.snapshot;
 
 import io.nokv.fsmeta.api.Actor;
 import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.OwnedKind;
 import io.nokv.fsmeta.exec.mount.OwnedRows;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
-import io.nokv.fsmeta.exec.snapshot.TreeSide;
 import io.nokv.fsmeta.record.RowKind;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The search for quotas, grants and other objects that a rollback does not bring back, because they are attached to the inode of a replaced directory. */
+/** The search for quotas, grants and other objects that a restore does not bring back, because they are attached to the inode of a replaced directory. */
 final class LostObjects {
     private static final int MAX_DESCRIBED = 20;
 
@@ -21,17 +21,16 @@ final class LostObjects {
 
     private LostObjects() {}
 
-    /** Returns texts such as "the quota of ./a" for the objects in the tree {@code earlier} that {@code result} lacks at the same path. */
-    static List<String> describe(TreeNode earlier, TreeNode result, NamespaceReads now) {
-        TreeSide then = new TreeSide(earlier.reader().reads(), earlier.inode());
+    /** Returns texts such as "the quota of ./a" for the objects in the tree {@code then} that the directory {@code result} lacks at the same path. */
+    static List<String> describe(TreeSide then, long result, NamespaceReads now) {
         List<Attached> were = attached(then.reads).stream().filter(one -> then.hasDirectory(one.directory)).toList();
         Set<Attached> are = were.isEmpty() ? Set.of() : attached(now);
         List<String> lost = new ArrayList<>();
         for (Attached object : were) {
             byte[] path = then.state(object.directory).places().getFirst().path();
-            TreeNode successor = result.resolve(path);
-            if (successor != null && successor.inode() != object.directory
-                    && !are.contains(new Attached(object.kind, successor.inode()))) {
+            long successor = resolve(now, result, path);
+            if (successor != 0 && successor != object.directory
+                    && !are.contains(new Attached(object.kind, successor))) {
                 if (lost.size() == MAX_DESCRIBED) {
                     lost.add("and more");
                     break;
@@ -40,6 +39,19 @@ final class LostObjects {
             }
         }
         return lost;
+    }
+
+    /** Returns the directory at a relative path, or 0. */
+    private static long resolve(NamespaceReads reads, long top, byte[] path) {
+        long at = top;
+        for (int from = 0, to = 0; from < path.length && at != 0; from = ++to) {
+            while (to < path.length && path[to] != '/') {
+                to++;
+            }
+            NamespaceReads.Found found = reads.dentry(at, FileName.ofRange(path, from, to));
+            at = found != null && found.isDirectory() ? found.inode() : 0;
+        }
+        return at;
     }
 
     private static Set<Attached> attached(NamespaceReads reads) {
