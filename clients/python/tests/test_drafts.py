@@ -31,7 +31,9 @@ class DraftTest(MountCase):
         self.put("/ds/newer", b"of a colleague")
         client.apply(steps.exchange("/work", "/ds"))
         self.assertEqual([("changed", "a")], self.listed(client.diff("/ds", v1)))
-        self.assertEqual(1, client.restore("/ds", v1).changes)
+        unchanged = client.stat("/ds/b").inode
+        self.assertEqual(0, client.restore("/ds", v1).missing)
+        self.assertEqual(unchanged, client.stat("/ds/b").inode)
         self.assertEqual({"a": b"a1", "b": b"b1"}, self.files("/ds"))
         self.assertEqual({"a", "b", "newer"}, set(self.files("/work")))
 

@@ -177,6 +177,30 @@ final class IncludedBlobsTest {
         assertPulls(project, "/again --data ./../earlier", 2);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theLabelsOfADatasetReturnWithTheirBytes(boolean intoAnotherDatabase) throws IOException {
+        push(2);
+        project.ok("backup ./../backups");
+        UserShell target = intoAnotherDatabase ? home.cd("other") : project;
+        if (intoAnotherDatabase) {
+            target.ok("init");
+        } else {
+            project.ok("snapshot retire /ds v1 --force");
+            project.ok("snapshot retire /ds v2 --force");
+            project.ok("rm -r /ds");
+        }
+        assertEquals("", target.ok("restore ./../backups --path /ds").err());
+        assertPulls(target, "/ds@v1", 1);
+        assertPulls(target, "/ds@v2", 2);
+        assertEquals(2, blobsIn(intoAnotherDatabase ? "other" : "project").size());
+
+        target.ok("pull /ds@v2 ./again");
+        Files.writeString(target.cd("again").file("f"), content(3));
+        target.ok("push ./again /ds --label v3");
+        assertPulls(target, "/ds@v3", 3);
+    }
+
     @Test
     void aTarFileThatGitOrAPushWouldTakeGetsNoBlobs() throws IOException {
         project.fails(1, "Git or a push", "backup ./folder/b.tar");
