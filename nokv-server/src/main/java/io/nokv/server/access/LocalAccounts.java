@@ -29,7 +29,7 @@ public final class LocalAccounts {
     }
 
     /** Returns whether an account is admitted. It may wait for the name service. */
-    boolean admits(long uid) {
+    public boolean admits(long uid) {
         if (admitsAtOnce(uid)) {
             return true;
         }
@@ -47,7 +47,7 @@ public final class LocalAccounts {
     }
 
     /** Returns the predicate of a sentence that says why an account is rejected. */
-    String describe(long uid) {
+    public String describe(long uid) {
         return "accepts only its own account" + (group.isEmpty() ? " and root" : ", root and the group " + group)
                 + (uid == LocalPeer.UNKNOWN ? ", and cannot identify this client's account" : ", not uid " + uid);
     }

@@ -5,7 +5,6 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerCredentials;
-import io.nokv.server.access.NodePortGuard;
 import io.nokv.server.config.Exposure;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.tls.ServerTls;

@@ -221,7 +221,7 @@ final class IncludedBlobsTest {
         project.ok("backup ./backups --no-blobs");
         Directories.delete(project.file("nokv-data-blobs"));
         assertContains("cannot check the blobs", project.run("backup", "./backups", "--verify").expect(1).out());
-        project.fails(1, "needs direct access", "backup ./backups");
+        project.fails(1, "To omit them, use --no-blobs", "backup ./backups");
     }
 
     @Test

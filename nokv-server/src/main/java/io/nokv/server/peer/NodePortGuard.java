@@ -1,4 +1,4 @@
-package io.nokv.server.access;
+package io.nokv.server.peer;
 
 import io.grpc.Attributes;
 import io.grpc.Grpc;
@@ -10,6 +10,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.nokv.base.system.LocalPeer;
+import io.nokv.server.access.LocalAccounts;
 import io.nokv.server.config.NokvConfig;
 import java.util.function.Consumer;
 
