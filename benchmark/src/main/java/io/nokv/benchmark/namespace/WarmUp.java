@@ -39,7 +39,7 @@ public final class WarmUp implements Callable<Integer> {
     @Option(names = "--tree", paramLabel = "TREE", description = "Measures the server of this other source tree instead.")
     private @Nullable Path tree;
 
-    @Option(names = "--dir", defaultValue = "benchmark/target/warm-up", description = "The data directory, which is emptied first (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--dir", defaultValue = "benchmark/target/warm-up", description = "Holds the database; emptied first (default: ${DEFAULT-VALUE}).")
     private Path directory = Path.of("");
 
     @Override
@@ -66,7 +66,7 @@ public final class WarmUp implements Callable<Integer> {
 
     private ServerProcess start() throws IOException {
         return ServerProcess.start(Systems.program(tree == null ? null : tree.toAbsolutePath().resolve("nokv")),
-                directory);
+                directory.resolve("data"));
     }
 
     private static Target connect(ServerProcess server, boolean registers) {
