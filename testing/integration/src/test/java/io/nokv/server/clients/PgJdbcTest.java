@@ -61,7 +61,7 @@ class PgJdbcTest {
         PooledConnection pooled = source.getPooledConnection("ada", ClientServer.PASSWORD);
         try {
             try (Connection connection = pooled.getConnection()) {
-                assertEquals("default|nokv", connection.getCatalog() + "|" + connection.getSchema());
+                assertEquals("default|public", connection.getCatalog() + "|" + connection.getSchema());
                 reflect(connection.getMetaData());
                 read(connection);
                 write(connection);
@@ -81,7 +81,7 @@ class PgJdbcTest {
     private static void reflect(DatabaseMetaData metadata) throws SQLException {
         String escaped = "open" + metadata.getSearchStringEscape() + "_files";
         assertEquals(List.of("default"), columns(metadata.getCatalogs()));
-        assertEquals(List.of("all_mounts", "information_schema", "nokv", "pg_catalog"),
+        assertEquals(List.of("all_mounts", "information_schema", "nokv", "pg_catalog", "public"),
                 columns(metadata.getSchemas(), "TABLE_SCHEM"));
         assertEquals(List.of("open_files|TABLE"),
                 columns(metadata.getTables(null, "nokv", escaped, null), "TABLE_NAME", "TABLE_TYPE"));

@@ -21,7 +21,7 @@ def execute(statement):
 @step
 def connect():
     equal("PostgreSQL", connection.adbc_get_info()["vendor_name"])
-    equal(("default", "nokv"), (connection.adbc_current_catalog, connection.adbc_current_db_schema))
+    equal(("default", "public"), (connection.adbc_current_catalog, connection.adbc_current_db_schema))
 
 
 @step

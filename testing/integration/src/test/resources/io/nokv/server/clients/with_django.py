@@ -47,10 +47,16 @@ def connect():
 @step
 def reflect():
     text = io.StringIO()
-    management.call_command("inspectdb", "files", "entries", stdout=text)
+    with connection.cursor() as cursor:
+        cursor.execute("CREATE TABLE inspected AS SELECT path, xattrs FROM files")
+        try:
+            management.call_command("inspectdb", "inspected", stdout=text)
+            names = connection.introspection.table_names()
+        finally:
+            cursor.execute("DROP TABLE inspected")
     assert "Unable to inspect" not in text.getvalue(), text.getvalue()
     assert "    xattrs = models.JSONField(" in text.getvalue(), text.getvalue()
-    assert "files" in connection.introspection.table_names()
+    assert "inspected" in names and "files" not in names, names
 
 
 @step

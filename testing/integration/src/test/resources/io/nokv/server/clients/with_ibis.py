@@ -7,7 +7,7 @@ connection = ibis.connect(URL.replace("postgresql", "postgres", 1))
 
 
 def data():
-    return connection.table("files").filter(_.path.startswith("/data/"))
+    return connection.table("files", database="nokv").filter(_.path.startswith("/data/"))
 
 
 def rows(table):
@@ -16,14 +16,14 @@ def rows(table):
 
 @step
 def connect():
-    equal("nokv", connection.current_database)
+    equal("public", connection.current_database)
 
 
 @step
 def reflect():
-    assert {"entries", "files"} <= set(connection.list_tables())
+    assert {"entries", "files"} <= set(connection.list_tables(database="nokv"))
     assert "all_mounts" in connection.list_databases()
-    equal(DENTRIES, list(connection.table("dentries").columns))
+    equal(DENTRIES, list(connection.table("dentries", database="nokv").columns))
     assert data().size.type().is_int64() and data().mtime.type().is_timestamp()
     equal(("name", "bytes"), connection.sql("SELECT name, size AS bytes FROM files").columns)
 
@@ -55,7 +55,7 @@ def join():
 @step
 def write():
     connection.create_table("large", data().filter(_.size > 1).select("name", "size"), temp=True)
-    equal(320, connection.table("large").size.sum().execute())
+    equal(320, connection.table("large", database="nokv").size.sum().execute())
     connection.drop_table("large")
     connection.insert("files", ibis.memtable({"path": ["/out/p", "/out/q"], "size": [1, 2]}))
     equal([("p",), ("q",)], sorted(rows(connection.sql(WRITTEN))))

@@ -15,9 +15,10 @@ run({
     equal(results.map((row) => row.size), ['1', '20', '300']);
   },
   async reflect() {
-    equal([await knex.schema.hasTable('entries'), await knex.schema.hasTable('no_such_table')], [true, false]);
-    equal([await knex.schema.hasColumn('entries', 'size'), await knex.schema.hasColumn('entries', 'nickname')], [true, false]);
-    equal((await knex('dentries').columnInfo()).name, { type: 'character varying', maxLength: 1020, nullable: false, defaultValue: null });
+    const builtIn = () => knex.schema.withSchema('nokv');
+    equal([await builtIn().hasTable('entries'), await builtIn().hasTable('no_such_table')], [true, false]);
+    equal([await builtIn().hasColumn('entries', 'size'), await builtIn().hasColumn('entries', 'nickname')], [true, false]);
+    equal((await knex('dentries').withSchema('nokv').columnInfo()).name, { type: 'character varying', maxLength: 1020, nullable: false, defaultValue: null });
   },
   async read() {
     equal(await knex('entries').select('name', 'mtime').where('size', '>', 1).whereIn('name', ['a', 'b']).whereILike('name', 'B%')

@@ -7,9 +7,9 @@ engine = sa.create_engine(URL.replace("postgresql", "postgresql+psycopg", 1))
 
 @step
 def reflect():
-    frame = pandas.read_sql_table("entries", engine, columns=["name", "size", "mtime"]).set_index("name")
+    frame = pandas.read_sql_table("entries", engine, schema="nokv", columns=["name", "size", "mtime"]).set_index("name")
     equal(("int64", 300, MTIME_OF_B), (str(frame["size"].dtype), frame["size"]["c"], frame["mtime"]["b"]))
-    equal(DENTRIES, list(pandas.read_sql("dentries", engine).columns))
+    equal(DENTRIES, list(pandas.read_sql_table("dentries", engine, schema="nokv").columns))
 
 
 @step
@@ -25,7 +25,7 @@ def write():
     out = pandas.read_sql("SELECT INODE_OF('/out') AS inode", engine)["inode"][0]
     for method, names in ((None, ["p", "q"]), ("multi", ["r", "s"])):
         frame = pandas.DataFrame({"parent": out, "name": names, "size": [1, 2], "mtime": MTIME_OF_B})
-        frame.to_sql("entries", engine, if_exists="append", index=False, method=method)
+        frame.to_sql("entries", engine, schema="nokv", if_exists="append", index=False, method=method)
     equal(list("pqrs"), list(pandas.read_sql(WRITTEN, engine)["name"]))
 
 

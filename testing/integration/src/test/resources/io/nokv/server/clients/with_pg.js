@@ -20,7 +20,7 @@ run({
   },
   async reflect() {
     equal(await rows('SELECT column_name, data_type FROM information_schema.columns'
-      + ' WHERE table_schema = current_schema() AND table_name = $1 AND ordinal_position = $2', ['dentries', 2]), [['parent', 'bigint']]);
+      + ' WHERE table_schema = $1 AND table_name = $2 AND ordinal_position = $3', ['nokv', 'dentries', 2]), [['parent', 'bigint']]);
   },
   async read() {
     equal(await rows('SELECT name, mode, mtime, name_bytes FROM entries WHERE size > $1 AND name = ANY($2) AND mtime >= $3',

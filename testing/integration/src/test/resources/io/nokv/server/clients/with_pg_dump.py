@@ -21,7 +21,7 @@ def pg_dump(*options):
 
 @step
 def dump():
-    lines = pg_dump("-t", "files").splitlines()
+    lines = pg_dump("-t", "nokv.files").splitlines()
     assert any(line.startswith("COPY nokv.files (mount, path, ") for line in lines), lines
     equal(["/data/a", "/data/b", "/data/c"], [line.split("\t")[1] for line in lines if line.startswith("default\t/data/")])
     psql("CREATE TABLE dumped (id serial PRIMARY KEY, label text CHECK (label <> '')); INSERT INTO dumped (label) VALUES ('cat'), (NULL)")
@@ -30,7 +30,7 @@ def dump():
         equal("1|cat\n2|\n", psql("SELECT * FROM dumped ORDER BY id"))
         psql("DROP TABLE dumped;\n" + run(sys.argv[1], "-t", "dumped"))
         equal("t\n", psql("INSERT INTO dumped DEFAULT VALUES RETURNING id > 2"))
-        assert "CREATE SEQUENCE nokv.dumped_id_seq" in run(sys.argv[1], "--schema-only")
+        assert "CREATE SEQUENCE public.dumped_id_seq" in run(sys.argv[1], "--schema-only")
     finally:
         psql("DROP TABLE dumped")
 
@@ -40,7 +40,7 @@ def restore():
             INSERT INTO files (path, target) VALUES ('/out/link', 'd')""")
     before = psql(STATE)
     # The other files stay, so their rows are left out.
-    kept = [line for line in pg_dump("-t", "files").splitlines(True)
+    kept = [line for line in pg_dump("-t", "nokv.files").splitlines(True)
             if not line.startswith("default\t") or line.startswith("default\t/out/")]
     psql("DELETE FROM files WHERE path LIKE '/out/%'")
     psql("".join(kept))

@@ -22,9 +22,9 @@ def connect():
 
 @step
 def reflect():
-    assert "files" in [row[1] for row in run("\\dt")]
-    equal(DENTRIES, [row[0] for row in run("\\d dentries")])
-    for command in ("\\d+ files", "\\dt+", "\\l", "\\l+", "\\dn+", "\\du", "\\di", "\\dv", "\\ds", "\\df", "\\dT", "\\dx", "\\dp"):
+    assert "files" in [row[1] for row in run("\\dt nokv.*")]
+    equal(DENTRIES, [row[0] for row in run("\\d nokv.dentries")])
+    for command in ("\\d+ nokv.files", "\\dt+", "\\l", "\\l+", "\\dn+", "\\du", "\\di", "\\dv", "\\ds", "\\df", "\\dT", "\\dx", "\\dp"):
         run(command)
 
 
@@ -37,9 +37,9 @@ def complete():
     def offered(before, after=""):
         return [each.text for each in completer.get_completions(Document(before + after, len(before)), None)]
 
-    assert "files" in offered("SELECT * FROM fil")
-    assert "link_count" in offered("SELECT f.link", " FROM files f")
-    assert any(each.startswith("subtree") for each in offered("SELECT * FROM subtr"))
+    assert "files" in offered("SELECT * FROM nokv.fil")
+    assert "link_count" in offered("SELECT f.link", " FROM nokv.files f")
+    assert any(each.startswith("subtree") for each in offered("SELECT * FROM nokv.subtr"))
 
 
 @step

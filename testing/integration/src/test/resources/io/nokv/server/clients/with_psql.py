@@ -58,20 +58,20 @@ def connect():
 
 @step
 def reflect():
-    shows("\\d dentries", "parent|bigint||not null|\n", '"dentries_pk" PRIMARY KEY, btree (mount, parent, name)')
-    shows("\\d+ entries", "Mount name", "|not null|'FILE'|")
-    shows("\\d xattrs", '"by_label" btree (value) WHERE name', "'user.label'")
-    shows("\\d entries_pk", 'primary key, btree, for table "nokv.entries"')
-    shows("\\d+ nodes", "node|bigint|")
-    shows("\\d", "nokv|entries|table|", "nokv|nodes|view|")
+    shows("\\d nokv.dentries", "parent|bigint||not null|\n", '"dentries_pk" PRIMARY KEY, btree (mount, parent, name)')
+    shows("\\d+ nokv.entries", "Mount name", "|not null|'FILE'|")
+    shows("\\d nokv.xattrs", '"by_label" btree (value) WHERE name', "'user.label'")
+    shows("\\d nokv.entries_pk", 'primary key, btree, for table "nokv.entries"')
+    shows("\\d+ nokv.nodes", "node|bigint|")
+    shows("\\dtv nokv.*", "nokv|entries|table|", "nokv|nodes|view|")
     shows("\\dt+ all_mounts.*", "all_mounts|entries|table|")
-    shows("\\di", "nokv|by_label|index|")
+    shows("\\di nokv.*", "nokv|by_label|index|")
     shows("\\dn+", "all_mounts|")
     shows("\\l", "default|")
     shows("\\du", "ada|")
     shows("\\df inode_of", "inode_of|bigint|")
     shows("\\dT pg_catalog.int8", "bigint")
-    shows("\\dp entries", "nokv|entries|table|")
+    shows("\\dp nokv.entries", "nokv|entries|table|")
     shows("\\dconfig DateStyle", "ISO, MDY")
 
 
@@ -84,15 +84,15 @@ def describe_tables():
             COMMENT ON COLUMN boxes.path IS 'The image';
             GRANT SELECT, INSERT ON boxes TO PUBLIC""")
     try:
-        shows("\\d boxes", "id|bigint||not null|generated always as identity\n", "n|integer||not null|nextval('nokv.boxes_n_seq')",
+        shows("\\d boxes", "id|bigint||not null|generated always as identity\n", "n|integer||not null|nextval('boxes_n_seq'::regclass)",
               "label|character varying(20)|||'none'", "width|numeric(6,2)|||\n")
         shows("\\a\n\\d boxes", '"boxes_pkey" PRIMARY KEY, btree (id)', '"boxes_path_label_key" UNIQUE CONSTRAINT, btree (path, label)',
               '"by_n" UNIQUE, btree (n)', '"by_width" btree (width, n)', '"wide" CHECK (width > 0)')
         shows("\\d+ boxes", "|The image\n")
-        shows("\\d by_n", 'unique, btree, for table "nokv.boxes"')
+        shows("\\d by_n", 'unique, btree, for table "public.boxes"')
         for command in ("\\d", "\\dt", "\\dt+ box*"):
-            shows(command, "nokv|boxes|table|ada")
-        shows("\\di", "nokv|by_width|index|ada|boxes")
+            shows(command, "public|boxes|table|ada")
+        shows("\\di", "public|by_width|index|ada|boxes")
         shows("\\dp boxes", "ada=arwdDx/ada", "\n=ar/ada")
         shows("BEGIN; CREATE TABLE notes (box int REFERENCES boxes);\n\\a\n\\d boxes\n\\d notes", "Foreign-key constraints:",
               'TABLE "notes" CONSTRAINT "notes_box_fkey" FOREIGN KEY (box) REFERENCES boxes(id)')
@@ -104,10 +104,10 @@ def describe_tables():
 @step
 def complete():
     with Terminal() as terminal:
-        for keys, expected in (("SELECT * FROM dent", "dentries"), ("SELECT * FROM all_m", "all_mounts."),
-                               ("SELECT * FROM all_mounts.entr", "entries"), ("UPDATE entries SET mti", "mtime"),
-                               ("SELECT * FROM dentries WHERE par", "parent"), ("\\d xat", "xattrs"),
-                               ("DROP INDEX by_", "by_label"), ('\\c "def', "default"), ("ALTER USER ad", "ada"),
+        for keys, expected in (("SELECT * FROM nokv.dent", "dentries"), ("SELECT * FROM all_m", "all_mounts."),
+                               ("SELECT * FROM all_mounts.entr", "entries"), ("UPDATE nokv.entries SET mti", "mtime"),
+                               ("SELECT * FROM nokv.dentries WHERE par", "parent"), ("\\d nokv.xat", "xattrs"),
+                               ("DROP INDEX nokv.by_", "by_label"), ('\\c "def', "default"), ("ALTER USER ad", "ada"),
                                ("SET statement_t", "statement_timeout"), ("\\df inode_", "inode_of")):
             terminal.type(keys + "\t", expected)
             terminal.type("\x15SELECT 6 * 7;\n", "42")

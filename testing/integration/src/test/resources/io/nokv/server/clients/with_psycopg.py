@@ -15,7 +15,7 @@ def rows(query, *parameters, **options):
 
 @step
 def connect():
-    equal([("ada", "default", "nokv")], rows("SELECT current_user, current_database(), current_schema()"))
+    equal([("ada", "default", "public")], rows("SELECT current_user, current_database(), current_schema()"))
     equal([(connection.info.backend_pid,)], rows("SELECT pg_backend_pid()"))
     assert rows("SELECT version()")[0][0].startswith("PostgreSQL ")
 

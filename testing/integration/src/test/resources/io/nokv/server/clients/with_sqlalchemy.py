@@ -5,7 +5,7 @@ from sqlalchemy import orm
 from steps import *
 
 engine = sa.create_engine(URL.replace("postgresql", "postgresql+" + sys.argv[1], 1), pool_pre_ping=True)
-metadata = sa.MetaData()
+metadata = sa.MetaData(schema="nokv")
 
 
 def entries():
@@ -20,7 +20,7 @@ def written():
 @step
 def connect():
     with engine.connect() as connection:
-        equal("nokv", connection.dialect.default_schema_name)
+        equal("public", connection.dialect.default_schema_name)
         equal("ada", connection.scalar(sa.select(sa.func.current_user())))
 
 
@@ -37,20 +37,20 @@ def pool():
 def reflect():
     inspector = sa.inspect(engine)
     assert {"nokv", "all_mounts"} <= set(inspector.get_schema_names())
-    assert {"entries", "xattrs"} <= set(inspector.get_table_names())
-    assert "nodes" in inspector.get_view_names()
+    assert {"entries", "xattrs"} <= set(inspector.get_table_names("nokv"))
+    assert "nodes" in inspector.get_view_names("nokv")
     equal([], inspector.get_temp_table_names() + inspector.get_sequence_names() + inspector.get_enums())
     assert inspector.has_table("entries", "all_mounts") and not inspector.has_table("no_such_table")
-    columns = inspector.get_columns("dentries")
+    columns = inspector.get_columns("dentries", "nokv")
     equal(DENTRIES, [column["name"] for column in columns])
     equal(["VARCHAR(1020)", "BIGINT", "VARCHAR(1020)", "BIGINT", "VARCHAR(12)"], [str(column["type"]) for column in columns])
     equal((False, "Mount name"), (columns[0]["nullable"], columns[0]["comment"]))
-    equal(["mount", "parent", "name"], inspector.get_pk_constraint("entries")["constrained_columns"])
-    equal([], inspector.get_foreign_keys("entries") + inspector.get_unique_constraints("entries")
-          + inspector.get_check_constraints("entries") + inspector.get_indexes("entries"))
-    equal([("by_label", ["value"])], [(index["name"], index["column_names"]) for index in inspector.get_indexes("xattrs")])
+    equal(["mount", "parent", "name"], inspector.get_pk_constraint("entries", "nokv")["constrained_columns"])
+    equal([], inspector.get_foreign_keys("entries", "nokv") + inspector.get_unique_constraints("entries", "nokv")
+          + inspector.get_check_constraints("entries", "nokv") + inspector.get_indexes("entries", "nokv"))
+    equal([("by_label", ["value"])], [(index["name"], index["column_names"]) for index in inspector.get_indexes("xattrs", "nokv")])
     metadata.reflect(engine, views=True)
-    assert metadata.tables["entries"].c.mtime.type.timezone
+    assert metadata.tables["nokv.entries"].c.mtime.type.timezone
 
 
 @step
