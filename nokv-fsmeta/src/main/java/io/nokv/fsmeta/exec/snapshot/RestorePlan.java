@@ -129,9 +129,11 @@ final class RestorePlan {
                 .gather(Gatherers.windowFixed(BATCH)).toList()) {
             tick.run();
             Restoration.rowsOf(batch, new RowPrefetch(latest)).run();
-            for (Found row : batch) {
-                if (checked.add(row.inode()) && hasNameOutside(row.inode())
-                        && (differs(row.inode()) || lacksNames(row.inode()))) {
+            List<Found> shared = batch.stream().filter(row -> checked.add(row.inode()) && hasNameOutside(row.inode()))
+                    .toList();
+            Restoration.rowsOf(shared, new RowPrefetch(then.reads)).run();
+            for (Found row : shared) {
+                if (lacksNames(row.inode()) || differs(row.inode())) {
                     detached.add(row.inode());
                     State is = target.now().state(row.inode());
                     (is == null ? List.<Place>of() : is.places())
@@ -292,8 +294,10 @@ final class RestorePlan {
 
     /** Returns whether a new entry can neither stand in for a lost one nor contain something that the restore needs. */
     private static boolean isDispensable(Found row, TreeSet<byte[]> needed, TreeSide now, TreeSide then) {
-        if (now.top() != then.top() || !then.hasDirectory(row.before().parent())
-                || then.reads.dentry(row.before().parent(), row.before().name()) != null) {
+        boolean isInTop = row.before().parent() == now.top();
+        long parent = isInTop ? then.top() : row.before().parent();
+        if ((!isInTop && parent == then.top()) || !then.hasDirectory(parent)
+                || then.reads.dentry(parent, row.before().name()) != null) {
             return false;
         }
         if (row.type() != FileType.DIRECTORY) {

@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamePage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.PathRestore;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.TreeRange;
@@ -188,6 +189,9 @@ class TreeBatchingTest {
                 false, _ -> {}));
         assertEquals(List.of(), cluster.on(node, process -> all(
                 process.namespace().diff(MOUNT, tree, version, process.namespace().readVersion(), _ -> {}))));
+        batched("restore of a path whose directory is elsewhere", namespace -> namespace.restorePath(MOUNT,
+                new PathRestore(tree, version, ROOT, FileName.of("again"), RestoreResult.Missing.RECREATE, false, 0),
+                _ -> {}));
         batched("reclaim", namespace -> {
             namespace.apply(new Mutation.RemoveSubtree(MOUNT, ROOT, FileName.of("copy")), null);
             for (NamePage.Item item : namespace.readDir(MOUNT, Namespace.TRASH_INODE, null, 100, 0).items()) {
