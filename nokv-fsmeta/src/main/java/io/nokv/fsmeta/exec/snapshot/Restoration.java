@@ -83,6 +83,8 @@ final class Restoration {
     private final Map<Long, Boolean> linkedOutside = new HashMap<>();
     /** The inodes that this transaction has given a name in the tree. */
     private final Set<Long> placed = new HashSet<>();
+    /** The inodes that this transaction has created, until they get their extended attributes. */
+    private final Set<Long> bare = new HashSet<>();
 
     Restoration(RestorePlan plan, Missing missing) {
         this.request = plan.request;
@@ -119,6 +121,7 @@ final class Restoration {
         spareNames.clear();
         linkedOutside.clear();
         placed.clear();
+        bare.clear();
         count = 0;
         changes = next;
         reads = next.shared.mounts.reads(next.txn, mount);
@@ -132,6 +135,7 @@ final class Restoration {
         if (!rows.isEmpty() && reads.remote() != null) {
             MountChanges m = changes.on(mount);
             RowPrefetch current = rowsOf(rows, m.prefetch());
+            inodes.stream().filter(standIns::contains).forEach(inode -> current.inode(standIns.getOrDefault(inode, inode)));
             current.removals().run();
             rowsOf(rows, new RowPrefetch(then.reads)).run();
             BlobReferences.prefetch(reads, rows.stream().filter(RestorePlan::mayNeedContent)
@@ -315,11 +319,13 @@ final class Restoration {
             return;
         }
         putAside(there);
-        standIn(row.inode(), apply(new Mutation.Create(mount, wanted.parent(), wanted.name(),
+        long copy = apply(new Mutation.Create(mount, wanted.parent(), wanted.name(),
                 new NewInode(was.type(), was.mode(), was.uid(), was.gid(), was.target() == null ? was.size() : 0,
                         was.rdev(), new NewInode.Times(was.atimeNs(), was.mtimeNs(), changes.nowNs), was.target())
                         .withFacts(factsOf(was)).withCreator(PrivateChanges.creatorOfCopy(changes, then.reads, was))))
-                .inode());
+                .inode();
+        standIn(row.inode(), copy);
+        bare.add(copy);
     }
 
     private void standIn(long original, long inode) {
@@ -457,7 +463,7 @@ final class Restoration {
                     .forEach(this::apply);
         }
         List<Xattr> had = then.reads.xattrs(row.inode());
-        List<Xattr> has = reads.xattrs(inode);
+        List<Xattr> has = bare.remove(inode) ? List.of() : reads.xattrs(inode);
         for (Xattr xattr : has) {
             if (had.stream().noneMatch(other -> other.name().equals(xattr.name()))) {
                 apply(new Mutation.RemoveXattr(mount, inode, xattr.name()));
