@@ -56,6 +56,7 @@ public final class ChangeRewriter {
         UnaryOperator<SqlNode> rewriter = query -> new TreeRewriter(declared, relations).rewrite(relations
                 .resolve(withBody(tree, query)));
         ChangeTarget target = new ChangeTarget(body, relations);
+        target.unqualify(body);
         target.allow(parsed.clauses().overriding());
         SqlNode from = parsed.clauses().from();
         List<SqlNode> returned = ReturningClause.joinedColumns(parsed, target).stream()

@@ -30,6 +30,7 @@ import org.apache.calcite.sql.SqlUpdate;
 import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
+import org.apache.calcite.sql.util.SqlBasicVisitor;
 import org.jspecify.annotations.Nullable;
 
 /** The table that a change names: a table of the namespace, or a temporary or permanent one. */
@@ -112,6 +113,22 @@ final class ChangeTarget {
 
     private boolean isOfAllMounts() {
         return name.names.size() == 2 && name.names.getFirst().equalsIgnoreCase(Catalog.ALL_MOUNTS);
+    }
+
+    /** Removes the schema from the columns that repeat the table's qualified name. The planner reads the table from other schemas. */
+    void unqualify(SqlNode clause) {
+        if (name.names.size() != 2 || !alias.getSimple().equals(tableName())) {
+            return;
+        }
+        clause.accept(new SqlBasicVisitor<Void>() {
+            @Override
+            public @Nullable Void visit(SqlIdentifier column) {
+                if (column.names.size() == 3 && column.names.subList(0, 2).equals(name.names)) {
+                    column.assignNamesFrom(column.getComponent(1, 3));
+                }
+                return null;
+            }
+        });
     }
 
     SqlIdentifier alias() {

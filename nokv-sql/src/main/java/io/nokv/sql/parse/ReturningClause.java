@@ -56,6 +56,7 @@ public final class ReturningClause {
                     query);
         }
         ChangeTarget target = new ChangeTarget(ChangeRewriter.body(parsed.tree()), relations);
+        target.unqualify(query.getSelectList());
         query.setSelectList(withParameters(parsed, target, parameters + VERB, joined));
         NamespaceTable table = target.table();
         if (table == null) {

@@ -40,6 +40,21 @@ final class ReturningTest {
     }
 
     @Test
+    void columnsCanNameTheSchemaOfTheChangedTable() {
+        sql.session.execute(sql.session.prepare("CREATE TABLE boxes (name text, size bigint)"), List.of(), 1, 1, 0).close();
+        for (String table : List.of("nokv.entries", "public.boxes")) {
+            String insert = table.equals("public.boxes")
+                    ? "INSERT INTO T (name, size) VALUES ('a', 1)"
+                    : "INSERT INTO T (parent, name, size) VALUES (" + ROOT + ", 'a', 1)";
+            assertEquals(List.of(List.of("a")), sql.rows((insert + " RETURNING T.name").replaceAll("\\bT\\b", table)));
+            for (String change : List.of("UPDATE T SET size = T.size + 1", "DELETE FROM T")) {
+                assertEquals(List.of(List.of(2L)),
+                        sql.rows((change + " WHERE T.name = 'a' RETURNING T.size").replaceAll("\\bT\\b", table)));
+            }
+        }
+    }
+
+    @Test
     void everyRowOfALongInsertIsReturnedInItsOrder() {
         String rows = IntStream.range(0, 300).mapToObj(i -> "(" + ROOT + ", 'f" + i + "', " + i + ")")
                 .collect(Collectors.joining(", "));

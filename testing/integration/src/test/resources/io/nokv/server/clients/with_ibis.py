@@ -55,9 +55,9 @@ def join():
 @step
 def write():
     connection.create_table("large", data().filter(_.size > 1).select("name", "size"), temp=True)
-    equal(320, connection.table("large", database="nokv").size.sum().execute())
+    equal(320, connection.table("large").size.sum().execute())
     connection.drop_table("large")
-    connection.insert("files", ibis.memtable({"path": ["/out/p", "/out/q"], "size": [1, 2]}))
+    connection.insert("files", ibis.memtable({"path": ["/out/p", "/out/q"], "size": [1, 2]}), database="nokv")
     equal([("p",), ("q",)], sorted(rows(connection.sql(WRITTEN))))
 
 
