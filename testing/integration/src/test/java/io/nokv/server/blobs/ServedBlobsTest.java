@@ -31,8 +31,11 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ScramVerifier;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.UploadHeaders;
+import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.fsmeta.exec.Replay;
 import io.nokv.server.blobs.ServedMount.Member;
 import io.nokv.server.releases.Release;
@@ -93,6 +96,25 @@ class ServedBlobsTest {
         long file = mount.file(anns);
         ann.commit(file, extent);
         return file;
+    }
+
+    @Test
+    void onlyAnAdministratorReadsAStoredBlob() throws IOException {
+        BlobId blob = ann.begin();
+        committed(ann.upload(blob, bytes(600_000)));
+        byte[] expected = Files.readAllBytes(stored(blob));
+        byte[] read = new byte[expected.length];
+        mount.admin.users().create("backup", ScramVerifier.of(ServedMount.PASSWORD, new byte[16]), true);
+        try (NamespaceClient admin = NamespaceClient.connect(
+                NamespaceClientOptions.of(mount.server.grpcAddress(), 1).withLogin("backup", ServedMount.PASSWORD))) {
+            BlobTransfers transfers = admin.contents().transfers();
+            assertEquals(expected.length, transfers.readStored(MOUNT, blob, 0, read));
+            assertArrayEquals(expected, read);
+            assertEquals(expected.length, transfers.readStored(MOUNT, blob, 1, read));
+            assertEquals(-1, transfers.readStored(MOUNT, new BlobId(1, 2), 0, read));
+            fails(Reason.INVALID_ARGUMENT, () -> transfers.readStored(MOUNT, blob, -1, read));
+        }
+        fails(Reason.NOT_PERMITTED, () -> ann.transfers().readStored(MOUNT, blob, 0, read));
     }
 
     @Test
