@@ -40,7 +40,7 @@ class PathArgumentsTest {
             "ROOT_INODE", "SIZE", "ORIGIN", "TO_PATH", "SNAPSHOT", "BUCKET=PATH@SNAPSHOT", "SQL",
             "GLOB", "CONSUMER", "LABEL", "PATH[@VERSION]", "TEXT", "TIME", "TO", "TOPIC", "UNIT", "URL", "VERSION",
             "ZONE", "DATASET", "[DATASET@]LABEL", "HOST", "SHA256", "local|recorded|none");
-    private static final Set<String> OTHER_FIELDS = Set.of("avatica.authentication", "mount",
+    private static final Set<String> OTHER_FIELDS = Set.of("users.localGroup", "avatica.authentication", "mount",
             "listen", "store.url", "store.peerAddress",
             "jdbc.dialect", "http.dataPages", "log.level", "log.format", "cluster.role", "backup.destination",
             "backup.endpoint", "backup.region", "backup.profile", "newMounts.blobStores", "newMounts.endpoint",
