@@ -109,6 +109,20 @@ class PathRestoreTest {
     }
 
     @Test
+    void aFileReturnsFromTheEntryThatHasTakenItsPath() {
+        long file = fs.file(run, "f", 3);
+        long inDirectory = fs.namespace().readVersion();
+        fs.rename(run, "f", ROOT, "f");
+        fs.rmdir(ROOT, "run");
+        fs.rename(ROOT, "f", ROOT, "run");
+        long atPath = fs.namespace().readVersion();
+        restore(inDirectory, Missing.REFUSE, 4_000, _ -> {});
+        assertEquals(file, fs.namespace().lookupPath(MOUNT, "/run/f".getBytes(UTF_8), false, 0).inode());
+        restore(atPath, Missing.REFUSE, 4_000, _ -> {});
+        assertEquals(file, fs.namespace().lookup(MOUNT, ROOT, FileName.of("run"), 0).inode());
+    }
+
+    @Test
     void aFileWithoutContentGetsItsLinkBackUnlessItHasChanged() {
         long file = fs.file(run, "f", 3);
         fs.link(file, ROOT, "outside");

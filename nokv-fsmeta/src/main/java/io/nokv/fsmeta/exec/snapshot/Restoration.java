@@ -188,6 +188,12 @@ final class Restoration {
             stays(there);
             return;
         }
+        if (isTop && isUsable && there != null && there.isDirectory() && isBelow(inode, there.inode())) {
+            // The file is in the directory that has taken its name. It returns through the trash.
+            putAside(there);
+            trashAside(() -> {});
+            there = null;
+        }
         // Of a file with several names another step may have taken the one that is meant.
         EntryKey from = !isUsable
                 ? null
@@ -209,9 +215,17 @@ final class Restoration {
         } else {
             replace(row, wanted, there);
         }
-        if (!isTop) {
+        if (isTop) {
+            // The displaced entry is outside the tree, so a later step can take it only from the trash.
+            trashAside(() -> {});
+        } else {
             touched.add(parent);
         }
+    }
+
+    private boolean isBelow(long inode, long directory) {
+        return reads.parentsOf(inode).stream().anyMatch(parent -> parent != Inodes.ORPHANS
+                && reads.ancestors().nearestOrRoot(parent, at -> at == directory) == directory);
     }
 
     /** Gives an entry of an index its real path again. A rename or a link drops it, but this one has returned the entry to where a scan had found it. */
@@ -503,15 +517,7 @@ final class Restoration {
      * @param betweenChanges runs before each of those changes
      */
     void end(Runnable betweenChanges) {
-        aside.forEach((at, was) -> {
-            betweenChanges.run();
-            if (has(at, was.inode())) {
-                boolean mayBeNeeded = was.isDirectory() || then.state(was.inode()) != null
-                        || originals.contains(was.inode()) || kept.contains(was.inode());
-                moved.put(new EntryKey(was.parent(), was.name()),
-                        new EntryKey(moveToTrash(at, was.name(), mayBeNeeded), was.name()));
-            }
-        });
+        trashAside(betweenChanges);
         for (long directory : touched) {
             betweenChanges.run();
             long original = originals.getOrDefault(directory, directory);
@@ -523,7 +529,19 @@ final class Restoration {
                 }
             }
         }
-        aside.clear();
         touched.clear();
+    }
+
+    private void trashAside(Runnable betweenChanges) {
+        aside.forEach((at, was) -> {
+            betweenChanges.run();
+            if (has(at, was.inode())) {
+                boolean mayBeNeeded = was.isDirectory() || then.state(was.inode()) != null
+                        || originals.contains(was.inode()) || kept.contains(was.inode());
+                moved.put(new EntryKey(was.parent(), was.name()),
+                        new EntryKey(moveToTrash(at, was.name(), mayBeNeeded), was.name()));
+            }
+        });
+        aside.clear();
     }
 }

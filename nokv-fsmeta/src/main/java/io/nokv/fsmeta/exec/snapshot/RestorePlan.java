@@ -216,7 +216,7 @@ final class RestorePlan {
         if (found == null || detached.contains(file)) {
             return true;
         }
-        if (names(file).anyMatch(name -> name.equals(target.vacancy())
+        if (names(file).anyMatch(name -> target.isDisplaced(name)
                 || RestoreTarget.isInReach(mounts, request, latest, name.parent()))) {
             return false;
         }

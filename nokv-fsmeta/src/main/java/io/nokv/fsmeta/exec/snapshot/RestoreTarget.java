@@ -63,6 +63,16 @@ record RestoreTarget(TreeSide now, @Nullable EntryKey vacancy, boolean isFormerP
 
     /** Returns whether a name belongs to the target. */
     boolean has(EntryKey name) {
-        return name.equals(vacancy) || now.hasDirectory(name.parent());
+        return isDisplaced(name) || now.hasDirectory(name.parent());
+    }
+
+    /** Returns whether a name is the vacancy itself, or is below a directory that has the vacancy's name. */
+    boolean isDisplaced(EntryKey name) {
+        if (vacancy == null) {
+            return false;
+        }
+        NamespaceReads.Found there = now.reads.dentry(vacancy.parent(), vacancy.name());
+        return name.equals(vacancy) || (there != null && there.isDirectory()
+                && now.reads.ancestors().nearestOrRoot(name.parent(), at -> at == there.inode()) == there.inode());
     }
 }
