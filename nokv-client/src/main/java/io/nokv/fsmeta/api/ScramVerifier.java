@@ -3,10 +3,10 @@ package io.nokv.fsmeta.api;
 import io.nokv.base.scram.SaslPrep;
 import io.nokv.base.scram.ScramKeys;
 import java.security.MessageDigest;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -44,10 +44,10 @@ public final class ScramVerifier {
         return of(SaslPrep.prepare(password), salt.clone(), ITERATIONS);
     }
 
-    /** Returns the verifier of a password, with a new random salt. */
-    public static ScramVerifier of(String password) {
+    /** Returns the verifier of a password, with a new salt, which {@code random} fills. */
+    public static ScramVerifier salted(String password, Consumer<byte[]> random) {
         byte[] salt = new byte[SALT_BYTES];
-        new SecureRandom().nextBytes(salt);
+        random.accept(salt);
         return of(password, salt);
     }
 

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.Users;
 import io.nokv.server.config.NokvConfig;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 
 /** Makes the first administrator of a database, for servers that nobody may reach without one. */
 public final class FirstUser {
@@ -27,7 +28,7 @@ public final class FirstUser {
         }
         try {
             users.create(NAME,
-                    passwordFile.isEmpty() ? null : ScramVerifier.of(PasswordFile.read(Path.of(passwordFile))),
+                    passwordFile.isEmpty() ? null : ScramVerifier.salted(PasswordFile.read(Path.of(passwordFile)), new SecureRandom()::nextBytes),
                     true);
         } catch (NamespaceException e) {
             // Another server of the same database may have made it first.

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -65,7 +66,7 @@ final class DataPages {
                             "the password is empty, or contains a null character");
                 }
                 return onLongThread(data.scheduler(), () -> Map.of("user", clients.access().as(principal).users()
-                        .alter(query.getOrDefault("user", ""), ScramVerifier.of(password), null, null).name()));
+                        .alter(query.getOrDefault("user", ""), ScramVerifier.salted(password, new SecureRandom()::nextBytes), null, null).name()));
             });
         }
         if (name.equals("sql")) {

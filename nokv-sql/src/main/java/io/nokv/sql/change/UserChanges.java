@@ -18,6 +18,7 @@ import io.nokv.sql.exec.NamespacePath;
 import io.nokv.sql.parse.SessionCommand;
 import io.nokv.sql.parse.UserStatement;
 import io.nokv.sql.setting.Settings;
+import java.security.SecureRandom;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -287,6 +288,6 @@ public final class UserChanges {
         if (password.isEmpty()) {
             throw SqlState.INVALID_PARAMETER.failure("the password is empty; specify at least one character");
         }
-        return ScramVerifier.of(password);
+        return ScramVerifier.salted(password, new SecureRandom()::nextBytes);
     }
 }

@@ -15,6 +15,7 @@ import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.SharedDatabases;
 import io.nokv.sql.error.SqlState;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -144,7 +145,7 @@ public final class UserCommand implements Runnable {
 
         /** Returns a clause with a verifier, so that the server does not receive the password. */
         static String passwordClause(String password) {
-            return " PASSWORD '" + ScramVerifier.of(password).encoded() + "'";
+            return " PASSWORD '" + ScramVerifier.salted(password, new SecureRandom()::nextBytes).encoded() + "'";
         }
     }
 
