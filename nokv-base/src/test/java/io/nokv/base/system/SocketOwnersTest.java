@@ -24,7 +24,7 @@ class SocketOwnersTest {
     void aSocketHasAnOwnerUntilItIsClosed(StandardProtocolFamily family, String host) throws IOException {
         InetAddress address = InetAddress.getByName(host);
         assumeTrue(family == StandardProtocolFamily.INET
-                || NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) != null, "IPv6 is off");
+                || NetworkInterface.getByInetAddress(InetAddress.ofLiteral("::1")) != null, "IPv6 is off");
         long own = (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
         try (ServerSocketChannel listener = ServerSocketChannel.open().bind(new InetSocketAddress(address, 0))) {
             InetSocketAddress to = (InetSocketAddress) listener.getLocalAddress();

@@ -79,7 +79,7 @@ final class SubtreeCopy implements AutoCloseable {
     }
 
     private void read(TreeRef tree, Consumer<Node> visitor) {
-        new TreeReader(source.namespace(), source.name(), tree.version()).read(tree.directory(), visitor::accept);
+        new TreeReader(source.namespace(), source.name(), tree.version()).read(tree.directory(), visitor);
     }
 
     /** Copies an earlier tree to the restored path, without its quotas, and returns the inode of the copy. */

@@ -203,7 +203,8 @@ class OrdinarySnapshotBlobsTest {
                 t.fs.namespace().transact(IntStream.range(0, 1_000).<Mutation>mapToObj(
                         i -> new Mutation.Create(MOUNT, directory, FileName.of("f" + i), NewInode.file(0644))).toList(), null);
             }
-            Set<BlobId> blobs = Set.of(t.upload(), t.upload());
+            BlobId first = t.upload();
+            Set<BlobId> blobs = Set.of(first, t.upload());
             Iterator<BlobId> next = blobs.iterator();
             t.file(raw, "target", next.next());
             t.file(ROOT, "unrelated", next.next());

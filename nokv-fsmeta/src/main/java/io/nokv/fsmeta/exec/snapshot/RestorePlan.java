@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -293,7 +294,7 @@ final class RestorePlan {
     }
 
     /** Returns whether a new entry can neither stand in for a lost one nor contain something that the restore needs. */
-    private static boolean isDispensable(Found row, TreeSet<byte[]> needed, TreeSide now, TreeSide then) {
+    private static boolean isDispensable(Found row, NavigableSet<byte[]> needed, TreeSide now, TreeSide then) {
         boolean isInTop = row.before().parent() == now.top();
         long parent = isInTop ? then.top() : row.before().parent();
         if ((!isInTop && parent == then.top()) || !then.hasDirectory(parent)
