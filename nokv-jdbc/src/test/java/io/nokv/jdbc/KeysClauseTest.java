@@ -16,7 +16,8 @@ class KeysClauseTest {
                     + "/* RETURNING */ INSERT INTO entries VALUES (1) RETURNING * ; /* a */",
             "INSERT INTO entries VALUES (1) RETURNING name|INSERT INTO entries VALUES (1) RETURNING name",
             "INSERT INTO mounts VALUES ('a')|INSERT INTO mounts VALUES ('a') RETURNING *",
-            "UPDATE entries SET size = 1|UPDATE entries SET size = 1 RETURNING *", "SELECT 1|SELECT 1", "'open|'open", "/*|/*"})
+            "UPDATE entries SET size = 1|UPDATE entries SET size = 1 RETURNING *", "SELECT 1|SELECT 1", "'open|'open",
+            "/*|/*"})
     void allColumnsOfAnyChange(String sql, String wanted) {
         assertEquals(wanted, KeysClause.of(sql).with(null));
     }

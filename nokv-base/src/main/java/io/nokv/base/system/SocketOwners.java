@@ -75,7 +75,8 @@ final class SocketOwners {
             MemorySegment message = arena.allocate(RESPONSE_BYTES, Integer.BYTES);
             byte[] source = from.getAddress().getAddress();
             ByteBuffer bytes = message.asByteBuffer().order(ByteOrder.nativeOrder());
-            bytes.putInt(REQUEST_BYTES).putShort((short) SOCK_DIAG_BY_FAMILY).putShort((short) NLM_F_REQUEST).putLong(0);
+            bytes.putInt(REQUEST_BYTES).putShort((short) SOCK_DIAG_BY_FAMILY).putShort((short) NLM_F_REQUEST)
+                    .putLong(0);
             bytes.put((byte) (source.length == Integer.BYTES ? AF_INET : AF_INET6)).put((byte) IPPROTO_TCP);
             // No extensions, and all states.
             bytes.putShort((short) 0).putInt(-1);

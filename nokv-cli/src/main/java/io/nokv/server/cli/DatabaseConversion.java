@@ -93,8 +93,9 @@ record DatabaseConversion(Terminal terminal, Path data, NokvConfig config) {
         if (all.equals(withStorage)) {
             return steps;
         }
-        steps.add(new Step("New mounts get serveBlobs = " + section.serveBlobs() + " and rootOwner = " + section.rootOwner()
-                + ". Existing mounts keep their options and owners.",
+        steps.add(new Step(
+                "New mounts get serveBlobs = " + section.serveBlobs() + " and rootOwner = " + section.rootOwner()
+                        + ". Existing mounts keep their options and owners.",
                 () -> namespace.setMountDefaults(all)));
         return steps;
     }

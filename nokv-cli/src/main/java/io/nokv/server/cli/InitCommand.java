@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
 /** The command {@code nokv init}. Each step can be repeated, and the project is marked last, so an interrupted run is completed by the next one. */
 @Command(name = "init", description = {"Creates a project: a configuration, a database and a blob store.",
         "Commands find the project from any directory below it. Running the command again only adds what is missing."}, footer = {
-                        "", "Example: nokv init", "         nokv init --url nokv://db.example/default"})
+                "", "Example: nokv init", "         nokv init --url nokv://db.example/default"})
 final class InitCommand implements Callable<Integer> {
     private final Terminal terminal;
 

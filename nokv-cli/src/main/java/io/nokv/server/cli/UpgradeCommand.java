@@ -22,7 +22,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command {@code nokv upgrade}. */
-@Command(name = "upgrade", description = {"Finalizes an upgrade by activating the newest storage format, and private files on all mounts.",
+@Command(name = "upgrade", description = {
+        "Finalizes an upgrade by activating the newest storage format, and private files on all mounts.",
         "It first lists the entries that become private to their creators.",
         "Until then, the previous release can open the database again. The step needs an administrator, and cannot be undone.",
         "Every server of the database must run the new release, and may keep running. If the command is interrupted, repeat it."}, footer = {
@@ -49,7 +50,8 @@ final class UpgradeCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (checks && keepsShared) {
-            throw new CommandFailure(ExitCode.USAGE, "--check changes nothing, so it cannot be combined with --keep-shared");
+            throw new CommandFailure(ExitCode.USAGE,
+                    "--check changes nothing, so it cannot be combined with --keep-shared");
         }
         try (OpenNamespace open = open()) {
             FormatStatus before = open.namespace().storageFormat();

@@ -65,7 +65,8 @@ final class LabelCopy {
                 .collect(Collectors.toSet());
         List<SnapshotInfo> all = source.namespace().snapshots(source.name());
         Map<String, List<SnapshotInfo>> byLabel = all.stream().collect(Collectors.groupingBy(SnapshotInfo::label));
-        for (SnapshotInfo snapshot : all.stream().sorted(Comparator.comparingLong(SnapshotInfo::readVersion)).toList()) {
+        for (SnapshotInfo snapshot : all.stream().sorted(Comparator.comparingLong(SnapshotInfo::readVersion))
+                .toList()) {
             List<FileName> names = namesOf(snapshot, top);
             if (names == null || snapshot.readVersion() > source.version() || kept.contains(snapshot.readVersion())
                     || remainingMillis(snapshot) < 0) {
@@ -123,8 +124,9 @@ final class LabelCopy {
         EntryPath path = below(to, label.names);
         try {
             SnapshotInfo other = target.namespace.resolveVersion(target.mount, label.snapshot.label(), path).snapshot();
-            return other != null && (other.isFixed() || label.snapshot.isFixed() || other.rootInode() == target.namespace
-                    .lookupPath(target.mount, path.bytes(), true, other.readVersion()).inode());
+            return other != null
+                    && (other.isFixed() || label.snapshot.isFixed() || other.rootInode() == target.namespace
+                            .lookupPath(target.mount, path.bytes(), true, other.readVersion()).inode());
         } catch (NamespaceException e) {
             if (!Set.of(Reason.SNAPSHOT_NOT_FOUND, Reason.MOUNT_NOT_FOUND, Reason.NOT_FOUND).contains(e.reason())) {
                 throw e;
@@ -187,7 +189,8 @@ final class LabelCopy {
         Entry entry = namespace.lookupInode(target.mount, copy, 0);
         namespace.apply(new Mutation.RemoveSubtree(target.mount, entry.parent(), entry.name()), null);
         try {
-            Entry holder = namespace.lookupInode(target.mount, namespace.lookupInode(target.mount, copy, 0).parent(), 0);
+            Entry holder = namespace.lookupInode(target.mount, namespace.lookupInode(target.mount, copy, 0).parent(),
+                    0);
             if (holder.parent() == Inodes.TRASH) {
                 namespace.apply(new Mutation.RemoveSubtree(target.mount, Inodes.TRASH, holder.name()), null);
             }

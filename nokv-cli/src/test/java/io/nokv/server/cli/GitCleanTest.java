@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class GitCleanTest {
     private static void git(UserShell shell, String arguments) throws IOException, InterruptedException {
         ProcessBuilder git = shell
-                .prepare(new ProcessBuilder(("git -c user.name=a -c user.email=a@example.org " + arguments).split(" ", -1)));
+                .prepare(new ProcessBuilder(
+                        ("git -c user.name=a -c user.email=a@example.org " + arguments).split(" ", -1)));
         git.environment().putAll(Map.of("GIT_CONFIG_GLOBAL", "/dev/null", "GIT_CONFIG_NOSYSTEM", "1"));
         ChildProcess.run(git);
     }

@@ -83,7 +83,7 @@ public sealed interface ClientAdministration extends Namespace permits Namespace
 
     @Override
     default FormatStatus finalizeUpgrade(boolean keepsShared) {
-        return format(connection().call(Rpc.FINALIZE_UPGRADE, 
+        return format(connection().call(Rpc.FINALIZE_UPGRADE,
                 FinalizeUpgradeRequest.newBuilder().setKeepShared(keepsShared).build()));
     }
 

@@ -133,9 +133,11 @@ record RemoteBlobs(ClientConnection connection) implements BlobTransfers {
                 return size;
             } catch (NamespaceException e) {
                 // Release 0.9.0 sees a request without ranges.
-                throw e.reason() == Reason.INVALID_ARGUMENT && String.valueOf(e.getMessage()).contains("at least one item")
-                        ? new NamespaceException(Reason.UNSUPPORTED, "a server before 0.10.0 cannot send whole blobs", e)
-                        : e;
+                throw e.reason() == Reason.INVALID_ARGUMENT
+                        && String.valueOf(e.getMessage()).contains("at least one item")
+                                ? new NamespaceException(Reason.UNSUPPORTED,
+                                        "a server before 0.10.0 cannot send whole blobs", e)
+                                : e;
             }
         });
     }

@@ -106,9 +106,11 @@ record PrivateFilter(NamespaceView all, String mount, long login, KnownPaths pat
                 }
                 long[] directories = batch.build().toArray();
                 if (retainOpen(directories).length < directories.length) {
-                    throw new NamespaceException(Reason.PERMISSION_DENIED, "the tree of " + paths.entry(top) + " of mount "
-                            + mount + " has a private directory of another user; its creator or a superuser can share"
-                            + " it with chmod, or move it out of the tree");
+                    throw new NamespaceException(Reason.PERMISSION_DENIED,
+                            "the tree of " + paths.entry(top) + " of mount "
+                                    + mount
+                                    + " has a private directory of another user; its creator or a superuser can share"
+                                    + " it with chmod, or move it out of the tree");
                 }
             }
         }

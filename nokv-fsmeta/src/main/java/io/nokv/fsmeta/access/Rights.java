@@ -261,14 +261,18 @@ final class Rights {
     }
 
     private PrivateFilter filterOf(NamespaceView view, String mount) {
-        return access.precedesPrivateFiles(view, mount) ? null : new PrivateFilter(view, mount, id, knownPaths(view, mount));
+        return access.precedesPrivateFiles(view, mount)
+                ? null
+                : new PrivateFilter(view, mount, id, knownPaths(view, mount));
     }
 
     /** Returns the paths that the user can see, for a view without access control. */
     KnownPaths knownPaths(NamespaceView view, String mount) {
         return inode -> {
             Set<Long> granted = requireRead(mount);
-            return granted == null ? view.pathOf(mount, inode) : new SubtreeView(view, mount, granted, this).pathOf(inode);
+            return granted == null
+                    ? view.pathOf(mount, inode)
+                    : new SubtreeView(view, mount, granted, this).pathOf(inode);
         };
     }
 

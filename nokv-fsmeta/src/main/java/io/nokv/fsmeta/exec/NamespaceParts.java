@@ -181,7 +181,8 @@ final class NamespaceParts {
             columns.lendTo(directories::borrow);
         }
         changeSets = new ChangeSets(runner, ports, expiry, options, counters, settings, journaled, mounts, numbers,
-                usageCommits, quotas, trash, ancestors, directories, lockWaits, led, totals, columns, horizons, this::isRestoring);
+                usageCommits, quotas, trash, ancestors, directories, lockWaits, led, totals, columns, horizons,
+                this::isRestoring);
         viewSources = new ViewSources(mounts, quotas, snapshots, trash, directories, ancestors, changeSets.liveSessions,
                 horizons, totals,
                 new AtomicReference<>(columns),

@@ -151,8 +151,9 @@ record BlobCalls(@Nullable BlobService service, Admission admission, RpcMetrics 
         int end = bytes.arrayOffset() + bytes.limit();
         for (int at = bytes.arrayOffset() + bytes.position(); at < end; at += BlobTransfers.MAX_MESSAGE_BYTES) {
             int length = Math.min(BlobTransfers.MAX_MESSAGE_BYTES, end - at);
-            client.send(ReadBlobsResponse.newBuilder().setData(UnsafeByteOperations.unsafeWrap(bytes.array(), at, length))
-                    .setCrc32(WireContents.crc32(bytes.array(), at, length)).build());
+            client.send(
+                    ReadBlobsResponse.newBuilder().setData(UnsafeByteOperations.unsafeWrap(bytes.array(), at, length))
+                            .setCrc32(WireContents.crc32(bytes.array(), at, length)).build());
         }
     }
 

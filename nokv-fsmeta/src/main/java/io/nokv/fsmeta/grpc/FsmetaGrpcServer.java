@@ -346,7 +346,8 @@ public final class FsmetaGrpcServer implements AutoCloseable {
             @Override
             public Attributes transportReady(Attributes attributes) {
                 metrics.connected(1);
-                return IdentifyingHandler.identifiable(attributes).set(CONNECTION, new AnswerMemory.Connection()).build();
+                return IdentifyingHandler.identifiable(attributes).set(CONNECTION, new AnswerMemory.Connection())
+                        .build();
             }
 
             @Override

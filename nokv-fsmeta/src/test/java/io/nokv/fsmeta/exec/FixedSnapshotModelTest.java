@@ -44,7 +44,8 @@ class FixedSnapshotModelTest {
     private static final int STEPS = 150;
     private static final long BLOB_BYTES = 100;
 
-    private record Snapshot(long root, long version, Set<BlobId> blobs, Set<BlobId> linkedBlobs, boolean hasOutsideTargets) {}
+    private record Snapshot(long root, long version, Set<BlobId> blobs, Set<BlobId> linkedBlobs,
+            boolean hasOutsideTargets) {}
 
     private static LongStream seeds() {
         long first = RunSeed.get();
@@ -155,10 +156,14 @@ class FixedSnapshotModelTest {
             long version = (isFixed
                     ? fs.namespace().createFixedSnapshot(MOUNT, root, label, "", "", false)
                     : fs.namespace().snapshotSubtree(MOUNT, root, label)).readVersion();
-            List<Entry> reached = isFixed ? List.of() : reached(fs.namespace().lookupInode(MOUNT, root, 0), new TreeSet<>());
+            List<Entry> reached = isFixed
+                    ? List.of()
+                    : reached(fs.namespace().lookupInode(MOUNT, root, 0), new TreeSet<>());
             snapshots.add(new Snapshot(root, version, blobs(root, version),
-                    reached.stream().flatMap(file -> extents(file, 0).stream()).map(Extent::blob).collect(Collectors.toSet()),
-                    !files(root, 0).stream().map(Entry::inode).toList().containsAll(reached.stream().map(Entry::inode).toList())));
+                    reached.stream().flatMap(file -> extents(file, 0).stream()).map(Extent::blob)
+                            .collect(Collectors.toSet()),
+                    !files(root, 0).stream().map(Entry::inode).toList()
+                            .containsAll(reached.stream().map(Entry::inode).toList())));
         }
 
         private List<Extent> extents(Entry file, long version) {
@@ -209,7 +214,8 @@ class FixedSnapshotModelTest {
                 }
                 case 12 -> fs.reopen();
                 case 13 -> fs.symlink(any(directories), name,
-                        "/" + path(random.nextInt(3) > 0 ? file : fs.namespace().lookupInode(MOUNT, any(directories), 0)));
+                        "/" + path(
+                                random.nextInt(3) > 0 ? file : fs.namespace().lookupInode(MOUNT, any(directories), 0)));
                 default -> collect();
             }
         }
@@ -233,14 +239,15 @@ class FixedSnapshotModelTest {
             snapshots.forEach(snapshot -> needed.addAll(snapshot.linkedBlobs));
             assertTrue(stored.containsAll(needed), "a needed blob was released");
             if (snapshots.stream().noneMatch(Snapshot::hasOutsideTargets)) {
- assertEquals(needed, stored, "an unneeded blob is kept");
-}
+                assertEquals(needed, stored, "an unneeded blob is kept");
+            }
             List<SnapshotRetention.Space> spaces = fs.namespace().retention().measureBlobs(MOUNT);
             for (Snapshot snapshot : snapshots) {
                 assertEquals(snapshot.blobs, blobs(snapshot.root, snapshot.version));
                 long bytes = BLOB_BYTES * snapshot.blobs.stream().filter(blob -> !live.contains(blob)).count();
                 assertTrue(
-                        !checksSizes || snapshot.hasOutsideTargets || spaces.contains(new SnapshotRetention.Space(snapshot.root, snapshot.version, bytes)),
+                        !checksSizes || snapshot.hasOutsideTargets
+                                || spaces.contains(new SnapshotRetention.Space(snapshot.root, snapshot.version, bytes)),
                         () -> snapshot + " holds " + bytes + " bytes: " + spaces);
             }
         }

@@ -201,7 +201,8 @@ class OrdinarySnapshotBlobsTest {
             for (int batch = 0; batch < 100; batch++) {
                 long directory = t.fs.mkdir(raw, "d" + batch);
                 t.fs.namespace().transact(IntStream.range(0, 1_000).<Mutation>mapToObj(
-                        i -> new Mutation.Create(MOUNT, directory, FileName.of("f" + i), NewInode.file(0644))).toList(), null);
+                        i -> new Mutation.Create(MOUNT, directory, FileName.of("f" + i), NewInode.file(0644))).toList(),
+                        null);
             }
             BlobId first = t.upload();
             Set<BlobId> blobs = Set.of(first, t.upload());
@@ -227,7 +228,8 @@ class OrdinarySnapshotBlobsTest {
             t.file(ROOT, "outside", t.upload());
             long version = snapshot(t, top);
             byte[] mark = Keys.withVersion(
-                    ContentKeys.horizon(Mounts.registered(t.fs.runner.latest()).getFirst().mount()), (1L << 62) + version);
+                    ContentKeys.horizon(Mounts.registered(t.fs.runner.latest()).getFirst().mount()),
+                    (1L << 62) + version);
             assertNotNull(t.fs.runner.latest().get(mark));
             t.fs.unlink(ROOT, "outside");
             assertEquals(1, t.expire().size());

@@ -135,7 +135,8 @@ class PathRestoreModelTest {
                     case 10, 11 -> fs.rename(node.parent, own, parent, name);
                     case 12 -> {
                         if (other.inode != ROOT) {
-                            fs.rename(node.parent, own, other.parent, other.name.escaped(), Mutation.RenameMode.EXCHANGE);
+                            fs.rename(node.parent, own, other.parent, other.name.escaped(),
+                                    Mutation.RenameMode.EXCHANGE);
                         }
                     }
                     case 13 -> {
@@ -168,7 +169,8 @@ class PathRestoreModelTest {
             SortedMap<String, Node> then = read(version);
             SortedMap<String, Node> before = read(0);
             String path = any(then.keySet().stream()
-                    .filter(one -> random.nextInt(3) == 0 || Objects.requireNonNull(then.get(one)).type == FileType.DIRECTORY)
+                    .filter(one -> random.nextInt(3) == 0
+                            || Objects.requireNonNull(then.get(one)).type == FileType.DIRECTORY)
                     .toList());
             boolean isColleague = random.nextInt(2) == 0;
             Way way = any(List.of(Way.values()));
@@ -197,7 +199,8 @@ class PathRestoreModelTest {
             part(then, inside).forEach((one, was) -> {
                 Node is = before.get(one);
                 if (is != null && is.inode == was.inode && is.state.equals(was.state)
-                        && part(before, inside.negate()).values().stream().noneMatch(other -> other.inode == was.inode)) {
+                        && part(before, inside.negate()).values().stream()
+                                .noneMatch(other -> other.inode == was.inode)) {
                     assertEquals(was.inode, Objects.requireNonNull(after.get(one)).inode, what + "renumbered " + one);
                 }
             });

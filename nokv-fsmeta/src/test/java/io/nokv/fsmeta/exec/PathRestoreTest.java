@@ -44,7 +44,8 @@ class PathRestoreTest {
 
     private PathRestore.Result restore(long version, Missing missing, int atOnce, LongConsumer progress) {
         return fs.namespace().restorePath(MOUNT,
-                PathRestore.resolve(fs.namespace(), MOUNT, "/run".getBytes(UTF_8), null, version, true, missing), atOnce,
+                PathRestore.resolve(fs.namespace(), MOUNT, "/run".getBytes(UTF_8), null, version, true, missing),
+                atOnce,
                 progress);
     }
 

@@ -28,7 +28,10 @@ public final class FirstUser {
         }
         try {
             users.create(NAME,
-                    passwordFile.isEmpty() ? null : ScramVerifier.salted(PasswordFile.read(Path.of(passwordFile)), new SecureRandom()::nextBytes),
+                    passwordFile.isEmpty()
+                            ? null
+                            : ScramVerifier.salted(PasswordFile.read(Path.of(passwordFile)),
+                                    new SecureRandom()::nextBytes),
                     true);
         } catch (NamespaceException e) {
             // Another server of the same database may have made it first.

@@ -43,7 +43,8 @@ public final class LocalAccounts {
     /** Returns the error for a client of a server without users. */
     NamespaceException rejection(long uid) {
         return new NamespaceException(Reason.NOT_AUTHENTICATED, "a server without users " + describe(uid) + "; "
-                + (group.isEmpty() ? "" : "add the account to that group, or ") + "create a login with nokv user create");
+                + (group.isEmpty() ? "" : "add the account to that group, or ")
+                + "create a login with nokv user create");
     }
 
     /** Returns the predicate of a sentence that says why an account is rejected. */

@@ -27,7 +27,8 @@ public record NewMountsSection(Integer inlineBytes, String blobStores, String en
         Boolean serveBlobs, String rootOwner) {
     /** The place beside the data directory. It moves with that directory. */
     public static final String LOCAL = "local";
-    static final Bounds INLINE_BYTES = new Bounds("newMounts.inlineBytes", Content.MAX_INLINE_BYTES, 0, Content.MAX_INLINE_BYTES);
+    static final Bounds INLINE_BYTES = new Bounds("newMounts.inlineBytes", Content.MAX_INLINE_BYTES, 0,
+            Content.MAX_INLINE_BYTES);
     private static final long MAX_ID = 0xFFFF_FFFEL;
 
     public NewMountsSection(@Nullable Integer inlineBytes, @Nullable String blobStores, @Nullable String endpoint,

@@ -66,7 +66,9 @@ final class DataPages {
                             "the password is empty, or contains a null character");
                 }
                 return onLongThread(data.scheduler(), () -> Map.of("user", clients.access().as(principal).users()
-                        .alter(query.getOrDefault("user", ""), ScramVerifier.salted(password, new SecureRandom()::nextBytes), null, null).name()));
+                        .alter(query.getOrDefault("user", ""),
+                                ScramVerifier.salted(password, new SecureRandom()::nextBytes), null, null)
+                        .name()));
             });
         }
         if (name.equals("sql")) {

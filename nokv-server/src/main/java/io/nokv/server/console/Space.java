@@ -59,7 +59,8 @@ final class Space {
      * @param denied whether its mode or ACL forbids the user to list it
      * @param size the apparent size of the directory alone, which {@link Own#bytes} of its parent has too
      */
-    record Part(String name, long files, long directories, long bytes, SourceFacts.ScanState scan, boolean denied, long size) {}
+    record Part(String name, long files, long directories, long bytes, SourceFacts.ScanState scan, boolean denied,
+            long size) {}
 
     /**
      * Entries of the directory itself that are no directories. The bytes also have the sizes of the directory and of its subdirectories.

@@ -60,7 +60,8 @@ public final class LostDirectory {
         try (Stream<Path> all = Files.list(stores)) {
             if (all.anyMatch(store -> Files.exists(store.resolve(BlobStore.OWNER)))) {
                 throw NokvException.invalid("the database in " + directory + " is gone, but its blobs are still in "
-                        + stores + "; mount its volume, restore a backup with nokv restore, or delete the blobs to start anew");
+                        + stores
+                        + "; mount its volume, restore a backup with nokv restore, or delete the blobs to start anew");
             }
         } catch (IOException e) {
             throw new NokvException(FailureCode.IO_ERROR, "cannot read " + stores + ": " + e, e);

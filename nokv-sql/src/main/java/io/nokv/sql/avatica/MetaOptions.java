@@ -43,7 +43,8 @@ public record MetaOptions(String defaultMount, String productVersion, int maxCon
 
     /** 1,000 connections, 1,024 statements and 128 open results each, 30 minutes of idleness, an hour for a statement. */
     public static MetaOptions defaults() {
-        return new MetaOptions("", ProductRelease.CURRENT, 1_000, 1_024, 128, 30L * 60 * 1_000_000_000L, 3_600_000L, 64L << 20,
+        return new MetaOptions("", ProductRelease.CURRENT, 1_000, 1_024, 128, 30L * 60 * 1_000_000_000L, 3_600_000L,
+                64L << 20,
                 BegunTransactions.inMemory());
     }
 

@@ -109,7 +109,8 @@ final class RegistryChanges {
                 deletes ? 0 : limit(row, "limit_inodes", read.limitInodes()))) {
             progress.changed(read);
         } else if (change.verb() == Change.Verb.INSERT && !insertsOrUpdates) {
-            conflict("mount " + read.mount() + " already has a quota " + KnownPaths.of(namespace, read.mount()).quota(read.scope()));
+            conflict("mount " + read.mount() + " already has a quota "
+                    + KnownPaths.of(namespace, read.mount()).quota(read.scope()));
         } else {
             throw SqlState.CONFLICT.failure("conflict with a concurrent change of the quota "
                     + KnownPaths.of(namespace, read.mount()).quota(read.scope()) + " in mount " + read.mount());

@@ -70,7 +70,8 @@ final class TextSplitting {
                     throw SqlState.INVALID_PARAMETER.failure(name + " does not support the flag g"
                             + " (global); remove it");
                 }
-                return body.apply((String) v[0], cache.matches(table.matchContext(frame), (String) v[0], (String) v[1], flags(v)),
+                return body.apply((String) v[0],
+                        cache.matches(table.matchContext(frame), (String) v[0], (String) v[1], flags(v)),
                         frame);
             });
         }));

@@ -38,7 +38,7 @@ record Prepared(PlannedStatement plan, List<Column.Type> declared, Dialect diale
         TempDefinitions temporary,
         Map<String, ViewDefinition> views, Set<String> absentViews, Map<String, Boolean> acceptedNames,
         boolean setsSequence, TableUses tables, BitSet versions, ParameterUses uses,
-        ComparedValues comparedValues, 
+        ComparedValues comparedValues,
         SharedReservation memory, AtomicBoolean wasLong) implements PreparedSql {
     @Override
     public List<Column.Type> parameters() {

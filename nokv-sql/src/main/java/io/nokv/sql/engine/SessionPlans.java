@@ -328,7 +328,7 @@ final class SessionPlans {
             if (plans == 1) {
                 new SessionViews(context).warnOfChanged(plan.views().values());
                 reportSystemColumns(StatementParser.describedBuiltIn(plan.sql()));
-                }
+            }
             plan.comparedValues().requireValidParameters(() -> bind.apply(plan));
             if (plan.tables().isEmpty()) {
                 return attempt.apply(plan);

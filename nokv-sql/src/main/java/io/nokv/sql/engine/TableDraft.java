@@ -233,7 +233,8 @@ final class TableDraft {
                                         () -> plans.position(holder, column))
                                 : sequence.restartedAt(sequence.start()));
             } else if (sharesDefault) {
-                setDefault(field, original.initial(), Objects.requireNonNullElse(original.dialect(), Dialect.POSTGRESQL));
+                setDefault(field, original.initial(),
+                        Objects.requireNonNullElse(original.dialect(), Dialect.POSTGRESQL));
             }
             field.column = field.column.withRemarks(like.withComments() ? model.columns().get(i).remarks() : "");
         }
@@ -483,7 +484,8 @@ final class TableDraft {
             field.initial = field.initial + "::" + PostgresType.of(old.id()).sqlName();
             field.dialect = Dialect.POSTGRESQL;
         }
-        boolean keepsValues = (old.id() == now.id() || (ColumnRules.TEXTS.contains(old.id()) && ColumnRules.TEXTS.contains(now.id())))
+        boolean keepsValues = (old.id() == now.id()
+                || (ColumnRules.TEXTS.contains(old.id()) && ColumnRules.TEXTS.contains(now.id())))
                 && (now.precision() <= 0
                         || (old.precision() > 0 && now.precision() >= old.precision() && now.scale() == old.scale()));
         convertsRows |= set.using() != null || !keepsValues || now.hasExactTimes() != old.hasExactTimes()
@@ -646,7 +648,8 @@ final class TableDraft {
                         field.sequence == null ? null : field.sequence.ownedBy(lower(label), field.sequence.name()),
                         field.initial == null ? null : field.dialect))
                         .toList(),
-                constraints.indexes(label, columns), constraints.checks(names).stream().map(this::recorded).toList(), onCommit, nextId,
+                constraints.indexes(label, columns), constraints.checks(names).stream().map(this::recorded).toList(),
+                onCommit, nextId,
                 constraints.references(names), null);
         String alone = qualified(table);
         unverifiedChecks(table).forEach(
@@ -670,7 +673,8 @@ final class TableDraft {
     /** Returns a new check in a form that means the same in every session. */
     private TableDefinition.Check pinned(TableDefinition.Check check, TableDefinition table) {
         return new TableDefinition.Check(check.name(),
-                plans.columnRules().pinned(plans.constantsOfCheck(check, table), false), check.columns(), check.dialect());
+                plans.columnRules().pinned(plans.constantsOfCheck(check, table), false), check.columns(),
+                check.dialect());
     }
 
     private TableDefinition.Check recorded(TableDefinition.Check check) {

@@ -91,7 +91,7 @@ public final class JsonPathFunctions {
                         }
                         return result.of(evaluate(path, (Jsonb) v[0], arity > 2 ? (Jsonb) v[2] : NO_VARIABLES,
                                 FunctionTable.isSymbol(name) || (arity > 3 && (Boolean) v[3]),
-                                    table.matchContext(frame)));
+                                table.matchContext(frame)));
                     });
                 }))));
     }

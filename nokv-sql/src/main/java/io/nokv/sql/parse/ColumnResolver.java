@@ -169,7 +169,8 @@ public final class ColumnResolver {
         boolean canBeNamed = meant.size() == 1 && !SqlUtil.isGeneratedAlias(alias)
                 && meant.getFirst().equals(table(alias, scope));
         contested.putIfAbsent(name.getParserPosition(),
-                new SqlIdentifier(canBeNamed ? List.of(alias, name.getSimple()) : name.names, name.getParserPosition()));
+                new SqlIdentifier(canBeNamed ? List.of(alias, name.getSimple()) : name.names,
+                        name.getParserPosition()));
     }
 
     /** Returns the name of a table in its scope, which is generated if the query gives it none. */

@@ -109,7 +109,7 @@ public final class JdbcCatalog implements SqlCatalog {
     /** Omits the built-in tables that a user's relation hides, so that a program finds each name once. */
     private Stream<Listed> inSearchPath() {
         return Stream.concat(in(Schema.PUBLIC), in(Schema.NOKV).filter(each -> find(Schema.PUBLIC, each.name())
-                        .or(() -> find(Schema.PG_TEMP, each.name())).isEmpty()));
+                .or(() -> find(Schema.PG_TEMP, each.name())).isEmpty()));
     }
 
     private Stream<Listed> matching(@Nullable String schemaPattern, @Nullable String tablePattern) {

@@ -75,7 +75,7 @@ final class RelationRows {
                     .set("reloptions", catalog.storedView(relation) == null ? null : List.of("security_invoker=true"));
         }
         // pg_dump makes this setting first. It resets search_path while it matches the patterns of its options.
-        if ("off".equals(catalog.setting("synchronize_seqscans")) 
+        if ("off".equals(catalog.setting("synchronize_seqscans"))
                 && catalog.names().hidesRelations(catalog.execution().views().current())) {
             rows.add().set("oid", HIDDEN_OID).set("relname", Catalog.HIDDEN_RELATIONS)
                     .set("relnamespace", Schema.PUBLIC.oid()).set("relowner", Oids.OWNER)

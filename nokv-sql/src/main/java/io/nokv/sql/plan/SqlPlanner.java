@@ -350,7 +350,8 @@ public final class SqlPlanner {
 
         private @Nullable SqlNode foreignDefault(TableDefinition table, int column) {
             TableDefinition.Field field = table.fields().get(column);
-            Dialect dialect = relations.plannedDialect(field.dialect(), Objects.requireNonNullElse(field.initial(), ""));
+            Dialect dialect = relations.plannedDialect(field.dialect(),
+                    Objects.requireNonNullElse(field.initial(), ""));
             if ((field.dialect() == null && field.sequence() != null)
                     || dialect == Dialect.exact(SqlPlanner.this.grammar.types())) {
                 return null;

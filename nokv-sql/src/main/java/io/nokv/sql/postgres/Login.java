@@ -116,7 +116,8 @@ final class Login {
     /** The next message of a login with a password or a token. */
     void answer(byte[] message) {
         if (tokenHolder != null) {
-            principal = authenticator.user(tokenHolder.withAuthorization("Bearer " + new MessageReader(message).text()));
+            principal = authenticator
+                    .user(tokenHolder.withAuthorization("Bearer " + new MessageReader(message).text()));
             return;
         }
         String text;

@@ -35,13 +35,15 @@ public final class ComparedValues {
     private record Invalid(Domain domain, String value) {
         SqlFailure failure() {
             return SqlState.INVALID_TEXT
-                    .failure("invalid input value for column \"" + domain.column + "\": \"" + Casts.shorten(value) + "\"")
+                    .failure("invalid input value for column \"" + domain.column + "\": \"" + Casts.shorten(value)
+                            + "\"")
                     .withHint("its values are '" + String.join("', '", domain.values) + "'");
         }
 
         /** Returns whether a text has the value as a string, or as an element of an array in a string. */
         boolean isWrittenIn(String sql) {
-            return Pattern.compile("['$\"{,]\\s*" + Pattern.quote(value.replace("'", "''")) + "\\s*['$\"},]").matcher(sql)
+            return Pattern.compile("['$\"{,]\\s*" + Pattern.quote(value.replace("'", "''")) + "\\s*['$\"},]")
+                    .matcher(sql)
                     .find();
         }
     }

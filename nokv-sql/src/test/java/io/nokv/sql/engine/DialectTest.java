@@ -39,7 +39,8 @@ final class DialectTest {
     /** Returns the column types and the rows in PostgreSQL's text, or the SQLSTATE. */
     private static String run(Dialect dialect, String query, Object... parameters) {
         try {
-            List<Column.Type> types = sql.prepareIn(dialect, "SELECT " + query).columns().stream().map(Column::type).toList();
+            List<Column.Type> types = sql.prepareIn(dialect, "SELECT " + query).columns().stream().map(Column::type)
+                    .toList();
             return types.stream().distinct().map(Column.Type::name).collect(Collectors.joining(",")) + " "
                     + sql.rowsIn(dialect, "SELECT " + query, parameters).stream()
                             .flatMap(row -> IntStream.range(0, row.size())
@@ -159,6 +160,7 @@ final class DialectTest {
             sql.update(tokyo, "SET TIME ZONE 'Asia/Tokyo'");
             sql.update(tokyo, "UPDATE entries SET atime = TIMESTAMP '2026-01-01 09:00:00' WHERE name = 'a'");
         }
-        assertEquals("TIMESTAMP 2026-01-01 00:00:00+00", run(Dialect.POSTGRESQL, "atime FROM entries WHERE name = 'a'"));
+        assertEquals("TIMESTAMP 2026-01-01 00:00:00+00",
+                run(Dialect.POSTGRESQL, "atime FROM entries WHERE name = 'a'"));
     }
 }

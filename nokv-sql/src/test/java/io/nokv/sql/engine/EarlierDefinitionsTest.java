@@ -28,7 +28,8 @@ final class EarlierDefinitionsTest extends DefinitionFixture {
         redefine("t", table -> table.with(table.columns(),
                 table.fields().stream().map(field -> field.withDefault(field.initial(), null)).toList(),
                 table.checks().stream()
-                        .map(check -> new TableDefinition.Check(check.name(), check.expression(), check.columns(), null))
+                        .map(check -> new TableDefinition.Check(check.name(), check.expression(), check.columns(),
+                                null))
                         .toList()));
     }
 
@@ -112,7 +113,8 @@ final class EarlierDefinitionsTest extends DefinitionFixture {
         sql.engine.migrate(Dialect.NOKV);
         execute("SET search_path = ''", "CREATE TABLE copied (LIKE released INCLUDING DEFAULTS)");
         execute("CREATE TABLE loaded (d date DEFAULT " + rows(
-                "SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = 'public.released'::regclass") + ")");
+                "SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = 'public.released'::regclass")
+                + ")");
         sql.fs.clock.passMillis(3 * 86_400_000L);
         for (String table : List.of("released", "copied", "loaded")) {
             check("true", "INSERT INTO " + table + " DEFAULT VALUES RETURNING d = current_date");

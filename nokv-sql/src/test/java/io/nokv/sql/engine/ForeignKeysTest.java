@@ -76,7 +76,7 @@ final class ForeignKeysTest {
 
     @Test
     void anEqualKeyInAnotherFormCascades() {
-        succeed(a,  "CREATE TABLE points (x float8, y numeric, PRIMARY KEY (x, y))",
+        succeed(a, "CREATE TABLE points (x float8, y numeric, PRIMARY KEY (x, y))",
                 "CREATE TABLE marks (x float8, y numeric, FOREIGN KEY (x, y) REFERENCES points ON UPDATE CASCADE)",
                 "CREATE TABLE pins (x float8, y numeric, FOREIGN KEY (x, y) REFERENCES points)",
                 "INSERT INTO points VALUES ('-0', 1.0)", "INSERT INTO marks SELECT * FROM points",

@@ -33,7 +33,8 @@ final class LikeEscapesTest {
     }
 
     private static List<String> names(String query, Object... parameters) {
-        return sql.rowsIn(Dialect.NOKV_WITH_LIKE_ESCAPES, query, parameters).stream().map(SqlUnderTest::line).sorted().toList();
+        return sql.rowsIn(Dialect.NOKV_WITH_LIKE_ESCAPES, query, parameters).stream().map(SqlUnderTest::line).sorted()
+                .toList();
     }
 
     @ParameterizedTest

@@ -119,7 +119,7 @@ final class PostgresBehaviorTest {
                 "CREATE TABLE snapshots AS SELECT 5 AS n",
                 "CREATE VIEW sources AS SELECT 1 AS n", "CREATE VIEW later AS\n SELECT *\n FROM snapshots",
                 "CREATE TEMP VIEW own AS SELECT n FROM snapshots");
-        Map.of("earlier", "0", "between_them", "0", "over_table", "0",  "later", "5",
+        Map.of("earlier", "0", "between_them", "0", "over_table", "0", "later", "5",
                 "own", "5")
                 .forEach((view, value) -> check(value, "SELECT n FROM " + view));
     }

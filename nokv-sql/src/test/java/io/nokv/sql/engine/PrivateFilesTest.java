@@ -79,7 +79,8 @@ final class PrivateFilesTest {
         try (NamespaceView view = mount.as("ben").view(0)) {
             assertMessage(ofKey, () -> view.content(NAME, key, 0, 1, 1));
         }
-        assertMessage(ofKey, () -> mount.as("ben").apply(new Mutation.Link(NAME, key, mount.top, FileName.of("b")), null));
+        assertMessage(ofKey,
+                () -> mount.as("ben").apply(new Mutation.Link(NAME, key, mount.top, FileName.of("b")), null));
         assertMessage("/top/vault of mount", () -> mount.as("ben").lookup(NAME, vault, FileName.of("alias"), 0));
         assertMessage("the tree of /top of mount",
                 () -> mount.as("ben").rollback(NAME, "/top".getBytes(UTF_8), mount.all.readVersion(), _ -> {}));

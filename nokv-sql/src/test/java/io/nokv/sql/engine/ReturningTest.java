@@ -41,7 +41,8 @@ final class ReturningTest {
 
     @Test
     void columnsCanNameTheSchemaOfTheChangedTable() {
-        sql.session.execute(sql.session.prepare("CREATE TABLE boxes (name text, size bigint)"), List.of(), 1, 1, 0).close();
+        sql.session.execute(sql.session.prepare("CREATE TABLE boxes (name text, size bigint)"), List.of(), 1, 1, 0)
+                .close();
         for (String table : List.of("nokv.entries", "public.boxes")) {
             String insert = table.equals("public.boxes")
                     ? "INSERT INTO T (name, size) VALUES ('a', 1)"

@@ -22,7 +22,7 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * An engine over a namespace with one mount "m", and one session; short words for what tests do with them. 
+ * An engine over a namespace with one mount "m", and one session; short words for what tests do with them.
  */
 public final class SqlUnderTest implements AutoCloseable {
     public final NamespaceUnderTest fs;

@@ -39,7 +39,8 @@ final class StoredRegexRulesTest extends DefinitionFixture {
         check("false", "SELECT found FROM old");
         for (boolean usesRe2 : new boolean[]{true, false}) {
             setUsesRe2(usesRe2);
-            execute("CREATE OR REPLACE VIEW a AS " + dumped.getFirst(), "CREATE OR REPLACE VIEW b AS " + dumped.getLast());
+            execute("CREATE OR REPLACE VIEW a AS " + dumped.getFirst(),
+                    "CREATE OR REPLACE VIEW b AS " + dumped.getLast());
             check("false|true", "SELECT a.found, b.found FROM a, b");
         }
     }

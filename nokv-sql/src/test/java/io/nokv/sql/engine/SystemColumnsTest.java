@@ -72,7 +72,8 @@ class SystemColumnsTest {
         createPending();
         for (String compared : List.of("etag IN (SELECT etag", "etag IN (SELECT lower(etag)",
                 "etag IN (SELECT etag::text AS e")) {
-            assertAll(returns("1", "SELECT id FROM pending WHERE " + compared + " FROM files f WHERE f.etag IS NOT NULL)"));
+            assertAll(returns("1",
+                    "SELECT id FROM pending WHERE " + compared + " FROM files f WHERE f.etag IS NOT NULL)"));
         }
         assertAll(returns("true true", "SELECT (SELECT bool_or(f.etag = etag) FROM files f) FROM pending ORDER BY id"),
                 returns("1", "SELECT id FROM pending WHERE etag IN (SELECT files.etag FROM files)"),

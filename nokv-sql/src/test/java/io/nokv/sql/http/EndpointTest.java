@@ -213,7 +213,8 @@ class EndpointTest {
             ask(f, "{\"request\":\"closeConnection\",\"connectionId\":\"c\"}", bob);
             assertEquals(1, f.endpoint.connectionCount(), "bob cannot close it");
             String key = "X-Nokv-Request-Id";
-            ask(f, execute("c", 1, TestSql.FILES), "Authorization", "alice", key, "7", "X-Nokv-Connection", "c", SessionHeaders.REQUEST, "0");
+            ask(f, execute("c", 1, TestSql.FILES), "Authorization", "alice", key, "7", "X-Nokv-Connection", "c",
+                    SessionHeaders.REQUEST, "0");
             refused(ask(f, execute("c", 1, TestSql.FILES), "Authorization", "bob", key, "7", "X-Nokv-Connection",
                     "c", SessionHeaders.REQUEST, "0"), "08003", "not open");
         }
@@ -244,7 +245,8 @@ class EndpointTest {
             for (int i = 0; i < 20; i++) {
                 all.add(http.sendAsync(
                         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + f.port() + "/"))
-                                .headers("X-Nokv-Connection", "c", SessionHeaders.REQUEST, "0", "X-Nokv-Request-Id", "r3")
+                                .headers("X-Nokv-Connection", "c", SessionHeaders.REQUEST, "0", "X-Nokv-Request-Id",
+                                        "r3")
                                 .POST(HttpRequest.BodyPublishers.ofString(increment)).build(),
                         HttpResponse.BodyHandlers.ofByteArray()));
             }

@@ -50,7 +50,8 @@ class SchemaCrawlerTest {
         try {
             Catalog catalog = SchemaCrawlerUtility.getCatalog(source, everything);
             assertEquals("PostgreSQL", catalog.getDatabaseInfo().getProductName());
-            assertEquals(List.of("all_mounts", "information_schema", "nokv", "pg_catalog", "public"), names(catalog.getSchemas()));
+            assertEquals(List.of("all_mounts", "information_schema", "nokv", "pg_catalog", "public"),
+                    names(catalog.getSchemas()));
             Table entries = catalog.getTables().stream()
                     .filter(t -> t.getSchema().getName().equals("nokv") && t.getName().equals("entries")).findFirst()
                     .orElseThrow();

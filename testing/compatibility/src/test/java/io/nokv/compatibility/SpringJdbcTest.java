@@ -176,7 +176,8 @@ class SpringJdbcTest {
         }, key);
         assertEquals(jdbc.queryForObject("SELECT INODE_OF('/data/new1')", Long.class), key.getKeys().get("inode"));
         Long data = jdbc.queryForObject("SELECT INODE_OF('/data')", Long.class);
-        Number inserted = new SimpleJdbcInsert(pool).withSchemaName("nokv").withTableName("entries").usingColumns("parent", "name")
+        Number inserted = new SimpleJdbcInsert(pool).withSchemaName("nokv").withTableName("entries")
+                .usingColumns("parent", "name")
                 .usingGeneratedKeyColumns("inode").executeAndReturnKey(Map.of("parent", data, "name", "new2"));
         assertEquals(jdbc.queryForObject("SELECT INODE_OF('/data/new2')", Long.class), inserted);
     }

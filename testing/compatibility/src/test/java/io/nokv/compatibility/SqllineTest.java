@@ -47,7 +47,8 @@ class SqllineTest {
                 "SELECT name, size FROM entries WHERE size > 10 ORDER BY name;",
                 "!autocommit off", "DELETE FROM entries WHERE parent = INODE_OF('/data');", "!rollback",
                 "!autocommit on", "SELECT count(*) + 1000 FROM entries;");
-        for (String expected : List.of("'default','nokv','entries','TABLE',", "'default','nokv','entries','size','-5','int8',",
+        for (String expected : List.of("'default','nokv','entries','TABLE',",
+                "'default','nokv','entries','size','-5','int8',",
                 "'default','nokv','entries','parent','2','entries_pk'", "'entries_pk','3','1','mount'",
                 "getDatabaseProductName                            PostgreSQL", "'b','20'\n'c','300'\n2 rows selected",
                 "3 rows affected", "Rollback complete", "'1004'")) {

@@ -54,7 +54,8 @@ class UpperLayersTest {
     void theDriverKnowsNothingOfTheDatabase() {
         assertEquals(Set.of(),
                 strangersOf("io.nokv.jdbc",
-                        List.of("io.nokv.base.net", "io.nokv.base.release", "io.nokv.base.scram", "io.nokv.base.token")));
+                        List.of("io.nokv.base.net", "io.nokv.base.release", "io.nokv.base.scram",
+                                "io.nokv.base.token")));
     }
 
     @Test

@@ -16,7 +16,8 @@ public final class ServerOptions {
             + "8432 is in use.")
     private Integer postgresPort;
 
-    @Option(names = {"--project-defaults", "--postgres-mode", "--postgres-defaults"}, hidden = true, description = "States the behavior of every database.")
+    @Option(names = {"--project-defaults", "--postgres-mode",
+            "--postgres-defaults"}, hidden = true, description = "States the behavior of every database.")
     private boolean[] statedDefaults;
 
     @Option(names = "--grpc-port", paramLabel = "PORT", description = "The gRPC port, or 0 for any free port. Default: 8090.")

@@ -247,7 +247,8 @@ public final class BackupCommand implements Callable<Integer> {
             }
             result.warnings().forEach(text -> terminal.warn(WarningCode.BACKUP_PROTECTION, text));
             Path blobs = BlobDirectories.beside(where.dataDirectory());
-            if (Boolean.FALSE.equals(choiceOfBlobs()) && where.choice().project() != null && where.choice().url() == null
+            if (Boolean.FALSE.equals(choiceOfBlobs()) && where.choice().project() != null
+                    && where.choice().url() == null
                     && Files.isDirectory(blobs)) {
                 terminal.err().println(
                         "note: this backup contains no blobs; to keep the bytes of the files, add --blobs or also copy "

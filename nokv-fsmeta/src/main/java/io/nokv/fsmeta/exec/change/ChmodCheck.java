@@ -50,7 +50,8 @@ final class ChmodCheck {
             return;
         }
         if (namesUsers) {
-            throw new NamespaceException(Reason.OPERATION_NOT_PERMITTED, "cannot share the private entry " + m.knownPaths().entry(inode)
+            throw new NamespaceException(Reason.OPERATION_NOT_PERMITTED, "cannot share the private entry "
+                    + m.knownPaths().entry(inode)
                     + " of mount " + mutation.mount()
                     + " with only some users: every login with a grant and without a uid would get it; share it with chmod g+r, or move it"
                     + " into a directory on which only those users have grants");

@@ -95,7 +95,8 @@ final class BlobHolders {
         List<PinRange> linking = new ArrayList<>();
         for (long version : kept.linked().subSet(firstUse, Math.max(firstUse, drop.version))) {
             if (targets.computeIfAbsent(version,
-                    _ -> Objects.requireNonNullElse(symlinks.heldBy(mount, kept, version), _ -> false)).test(drop.inode)) {
+                    _ -> Objects.requireNonNullElse(symlinks.heldBy(mount, kept, version), _ -> false))
+                    .test(drop.inode)) {
                 linking.add(new PinRange(PinRange.ANY_ROOT, version, version));
             }
         }

@@ -83,7 +83,8 @@ public final class Horizons {
                 versions.add(pin);
             }
         });
-        return new Pins(List.copyOf(versions), Collections.unmodifiableNavigableMap(trees), Collections.unmodifiableNavigableSet(linked));
+        return new Pins(List.copyOf(versions), Collections.unmodifiableNavigableMap(trees),
+                Collections.unmodifiableNavigableSet(linked));
     }
 
     private static VersionRows pinRows(long mount) {

@@ -67,7 +67,8 @@ public final class LabelledVersions {
             PinnedTree tree = horizons.tree(mount, mountName, version, snapshot.root());
             isLabelled = isLabelled.or(tree::contains);
             if (followSymlinks) {
-                long[] linked = targets.get(snapshot, _ -> symlinks.find(mount, mountName, version, snapshot.root(), Integer.MAX_VALUE).orElseThrow());
+                long[] linked = targets.get(snapshot, _ -> symlinks
+                        .find(mount, mountName, version, snapshot.root(), Integer.MAX_VALUE).orElseThrow());
                 isLabelled = isLabelled.or(inode -> Arrays.binarySearch(linked, inode) >= 0);
             }
         }

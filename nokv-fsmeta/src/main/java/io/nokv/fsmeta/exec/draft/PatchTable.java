@@ -139,7 +139,8 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
             Usage limits = m.quotas().limits(scope);
             if (!limits.max(head.staged()).equals(limits)) {
                 throw new NamespaceException(Reason.QUOTA_EXCEEDED, "the " + head.staged().bytes() + " bytes and "
-                        + head.staged().inodes() + " inodes of the patch exceed the quota " + m.knownPaths().quota(scope)
+                        + head.staged().inodes() + " inodes of the patch exceed the quota "
+                        + m.knownPaths().quota(scope)
                         + " in mount " + m.reads.mountName);
             }
             Map<Long, PatchRecord> others = new TreeMap<>();

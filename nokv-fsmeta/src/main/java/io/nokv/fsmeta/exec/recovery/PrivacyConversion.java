@@ -126,9 +126,10 @@ public record PrivacyConversion(TxnRunner runner, Mounts mounts, Transactions tr
                 ? PrivateEntries.DIRECTORIES
                 : PrivateEntries.FILES;
         if (mounts.privateEntries(mount).compareTo(kinds) < 0) {
-            update(mount, record -> record.has(MountOption.PRIVATE_FILES) && record.privateEntries().compareTo(kinds) < 0
-                    ? record.withPrivateEntries(kinds)
-                    : record);
+            update(mount,
+                    record -> record.has(MountOption.PRIVATE_FILES) && record.privateEntries().compareTo(kinds) < 0
+                            ? record.withPrivateEntries(kinds)
+                            : record);
         }
     }
 

@@ -135,7 +135,8 @@ final class Restoration {
         if (!rows.isEmpty() && reads.remote() != null) {
             MountChanges m = changes.on(mount);
             RowPrefetch current = rowsOf(rows, m.prefetch());
-            inodes.stream().filter(standIns::contains).forEach(inode -> current.inode(standIns.getOrDefault(inode, inode)));
+            inodes.stream().filter(standIns::contains)
+                    .forEach(inode -> current.inode(standIns.getOrDefault(inode, inode)));
             current.removals().run();
             rowsOf(rows, new RowPrefetch(then.reads)).run();
             BlobReferences.prefetch(reads, rows.stream().filter(RestorePlan::mayNeedContent)
@@ -494,7 +495,9 @@ final class Restoration {
         if (detached.contains(inode)) {
             return false;
         }
-        return original == then.top() ? isTopInPlace() : inode != top() && reads.parentsOf(inode).stream().anyMatch(p -> isWithin(p, false));
+        return original == then.top()
+                ? isTopInPlace()
+                : inode != top() && reads.parentsOf(inode).stream().anyMatch(p -> isWithin(p, false));
     }
 
     /** Restores one range of a file with many extents, after {@link #change}. A trial skips it, because it changes no usage. */

@@ -201,7 +201,8 @@ final class RestorePlan {
             Restoration.rowsOf(gone, new RowPrefetch(then.reads)).run();
             List<StoredContent> contents = StoredContent.ofAll(then.reads, gone.stream().map(Found::inode).toList());
             IntStream.range(0, gone.size())
-                    .filter(i -> !contents.get(i).hasReferences() && !isIndexed(then.reads.getAttr(gone.get(i).inode())))
+                    .filter(i -> !contents.get(i).hasReferences()
+                            && !isIndexed(then.reads.getAttr(gone.get(i).inode())))
                     .mapToObj(gone::get).forEach(files::add);
         }
         return files;

@@ -133,7 +133,8 @@ public final class Snapshots {
             SnapshotRecord record = new SnapshotRecord(label, now, owner, ttlMillis == 0 ? 0 : now + ttlMillis)
                     .withHistory(SettingsRows.snapshotsKeepHistory(txn));
             // A snapshot of the root includes the trash, and needs no search for symlinks.
-            if (record.keepsHistory() || root == Namespace.ROOT_INODE || !runner.isActive(FormatFeature.SNAPSHOTS_OF_TREES)) {
+            if (record.keepsHistory() || root == Namespace.ROOT_INODE
+                    || !runner.isActive(FormatFeature.SNAPSHOTS_OF_TREES)) {
                 Horizons.pin(txn, reads, version);
             } else {
                 record = record.withOnlyItsTree();
@@ -339,6 +340,9 @@ public final class Snapshots {
 
     /** Returns the pins with which the snapshots of a mount hold their blobs. */
     public static LongStream versions(View view, long mount) {
-        return SettingsRows.snapshots(view, mount).entrySet().stream().mapToLong(one -> one.getValue().holdsOnlyItsTree() ? HorizonRecord.treePin(one.getKey().version()) : one.getKey().version());
+        return SettingsRows.snapshots(view, mount).entrySet().stream()
+                .mapToLong(one -> one.getValue().holdsOnlyItsTree()
+                        ? HorizonRecord.treePin(one.getKey().version())
+                        : one.getKey().version());
     }
 }

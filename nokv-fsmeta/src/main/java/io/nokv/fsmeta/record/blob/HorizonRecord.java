@@ -18,7 +18,8 @@ import java.util.NavigableSet;
  *        rows of their own, and can also be at or above the horizon
  * @param linked the versions among {@code trees} that also need the blobs which the tree's symlinks reach. They are stored as rows of their own
  */
-public record HorizonRecord(long horizon, List<Long> pinned, NavigableMap<Long, Long> trees, NavigableSet<Long> linked) {
+public record HorizonRecord(long horizon, List<Long> pinned, NavigableMap<Long, Long> trees,
+        NavigableSet<Long> linked) {
     /** The directory of a version at which several unrelated trees are pinned. Such a version is pinned as a whole. */
     public static final long WHOLE_MOUNT = 0;
     /** Above all versions. */

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param holdsOnlyItsTree false if the snapshot holds the blobs of the whole mount, as every ordinary snapshot of format 9 or earlier does
  */
 public record SnapshotRecord(String label, long createdAtMillis, long owner, long expiresAtMillis,
-        boolean hasLegacyRights, boolean keepsHistory, SnapshotInfo.@Nullable Fixed fixed, boolean storesParents, boolean holdsOnlyItsTree) {
+        boolean hasLegacyRights, boolean keepsHistory, SnapshotInfo.@Nullable Fixed fixed, boolean storesParents,
+        boolean holdsOnlyItsTree) {
     /** The version that appends the expiry to the owner. */
     private static final int EXPIRING = 3;
     /** The version that has the same fields and says {@code hasLegacyRights}. Release 0.3.0 reads it as {@link #EXPIRING}. */
@@ -48,7 +49,8 @@ public record SnapshotRecord(String label, long createdAtMillis, long owner, lon
 
     public SnapshotRecord(String label, long createdAtMillis, long owner, long expiresAtMillis, boolean hasLegacyRights,
             boolean keepsHistory, SnapshotInfo.@Nullable Fixed fixed) {
-        this(label, createdAtMillis, owner, expiresAtMillis, hasLegacyRights, keepsHistory, fixed, false, fixed != null);
+        this(label, createdAtMillis, owner, expiresAtMillis, hasLegacyRights, keepsHistory, fixed, false,
+                fixed != null);
     }
 
     public SnapshotRecord(String label, long createdAtMillis, long owner, long expiresAtMillis) {
@@ -64,16 +66,19 @@ public record SnapshotRecord(String label, long createdAtMillis, long owner, lon
     }
 
     public SnapshotRecord withLegacyRights() {
-        return new SnapshotRecord(label, createdAtMillis, owner, expiresAtMillis, true, keepsHistory, fixed, storesParents, holdsOnlyItsTree);
+        return new SnapshotRecord(label, createdAtMillis, owner, expiresAtMillis, true, keepsHistory, fixed,
+                storesParents, holdsOnlyItsTree);
     }
 
     public SnapshotRecord withHistory(boolean keeps) {
-        return new SnapshotRecord(label, createdAtMillis, owner, expiresAtMillis, hasLegacyRights, keeps, fixed, storesParents, holdsOnlyItsTree);
+        return new SnapshotRecord(label, createdAtMillis, owner, expiresAtMillis, hasLegacyRights, keeps, fixed,
+                storesParents, holdsOnlyItsTree);
     }
 
     /** Returns a snapshot that keeps neither history nor the blobs of the whole mount. */
     public SnapshotRecord withOnlyItsTree() {
-        return new SnapshotRecord(label, createdAtMillis, owner, expiresAtMillis, hasLegacyRights, false, fixed, storesParents, true);
+        return new SnapshotRecord(label, createdAtMillis, owner, expiresAtMillis, hasLegacyRights, false, fixed,
+                storesParents, true);
     }
 
     /** Returns a fixed snapshot whose row stores its parents. */

@@ -370,7 +370,8 @@ public final class FunctionScans {
         byte[] bytes = NameEscapes.unescape(path.path());
         NamespacePath former = SnapshotPaths.of(x).recorded(path, version);
         PathRestore restore = a[3] != null
-                ? PathRestore.ofInode(x.namespace(), path.mount(), bytes, number(a[3], "source_inode"), version, missing)
+                ? PathRestore.ofInode(x.namespace(), path.mount(), bytes, number(a[3], "source_inode"), version,
+                        missing)
                 : PathRestore.resolve(x.namespace(), path.mount(), bytes,
                         former == null ? null : NameEscapes.unescape(former.path()), version, true, missing);
         PathRestore.Result result = x.namespace().restorePath(path.mount(), restore, _ -> x.tickOfEffect());

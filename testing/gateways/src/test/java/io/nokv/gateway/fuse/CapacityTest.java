@@ -47,7 +47,8 @@ final class CapacityTest {
             assertEquals(1, client.chargedUsage(MOUNT, environment, 0).files());
             assertEquals(2, client.chargedUsage(MOUNT, Namespace.ROOT_INODE, 0).files());
 
-            try (TestMount _ = TestMount.on(scratch.resolve("mounted"), client, environment, null, Duration.ofMinutes(1))) {
+            try (TestMount _ = TestMount.on(scratch.resolve("mounted"), client, environment, null,
+                    Duration.ofMinutes(1))) {
                 ChildProcess.run(new ProcessBuilder("bash", "-c", "(( $(stat -f -c '%c - %d' mounted) == 2 ))")
                         .directory(scratch.toFile()));
             }

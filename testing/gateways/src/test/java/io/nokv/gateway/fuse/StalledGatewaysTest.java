@@ -159,7 +159,8 @@ class StalledGatewaysTest {
     void theRootOfAMountOutlivesItsLastKey(@TempDir Path scratch) throws Exception {
         try (LocalServer server = LocalServer.start(scratch.resolve("data"));
                 NamespaceClient client = server.connect();
-                LocalS3Gateway gateway = LocalS3Gateway.start(client, RemoteStore.MOUNT, scratch.resolve("blobs"), Map.of());
+                LocalS3Gateway gateway = LocalS3Gateway.start(client, RemoteStore.MOUNT, scratch.resolve("blobs"),
+                        Map.of());
                 S3Client s3 = SecuredServer.s3("http://127.0.0.1:" + gateway.port(),
                         new SecuredServer.Key("key", "secret"))) {
             long root = client

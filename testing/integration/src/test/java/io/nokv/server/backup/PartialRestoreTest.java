@@ -358,7 +358,8 @@ final class PartialRestoreTest {
         sqlAs("ada", "secrets", "INSERT INTO files (path) VALUES ('/keys/sub/k')",
                 "UPDATE files SET mode = 448 WHERE path = '/keys'");
         nokv("root", "backup " + path("with-secrets")).expect(0);
-        String command = "restore " + path("with-secrets") + " --allow-omitted-objects --mount secrets --path /keys --to ";
+        String command = "restore " + path("with-secrets")
+                + " --allow-omitted-objects --mount secrets --path /keys --to ";
         nokv("root", command + "/restored").expect(0);
         nokv("bob", command + "/own").expect(0);
         String query = "SELECT path || ' ' || creator FROM files WHERE name = 'k'";
@@ -416,7 +417,8 @@ final class PartialRestoreTest {
         namespace.createFixedSnapshot("views", ROOT, "shared", "", "", false);
         sql("views", "REVOKE SELECT ON v FROM bob");
         nokv("root", "backup " + path("with-views")).expect(0);
-        String command = "restore " + path("with-views") + " --allow-omitted-objects --mount views --as-of shared --to-mount ";
+        String command = "restore " + path("with-views")
+                + " --allow-omitted-objects --mount views --as-of shared --to-mount ";
         nokv("root", command + "views1").expect(0);
         nokv("root", command + "views2 --with-grants").expect(0);
         for (String mount : List.of("views1", "views2")) {
@@ -433,7 +435,8 @@ final class PartialRestoreTest {
         namespace.createFixedSnapshot("owned", ROOT, "early", "", "", false);
         sql("owned", "ALTER VIEW moved OWNER TO ada", "DROP VIEW dropped");
         nokv("root", "backup " + path("with-owners")).expect(0);
-        String command = "restore " + path("with-owners") + " --allow-omitted-objects --mount owned --as-of early --to-mount ";
+        String command = "restore " + path("with-owners")
+                + " --allow-omitted-objects --mount owned --as-of early --to-mount ";
         String warnings = nokv("root", command + "owned1").expect(0).err();
         assertTrue(warnings.contains("the owner and the grants of view dropped"), warnings);
         nokv("root", command + "owned2 --with-grants").expect(0);
@@ -451,7 +454,8 @@ final class PartialRestoreTest {
                 "CREATE TYPE unused AS ENUM ()", "CREATE TABLE jobs (s state, z text CHECK (z::size < 'l'))",
                 "CREATE TABLE old (s state)", "INSERT INTO jobs VALUES ('done', 's'), ('new', 's')");
         nokv("root", "backup " + path("with-enums")).expect(0);
-        String command = "restore " + path("with-enums") + " --allow-omitted-objects --mount enums --to-mount enums1 --table ";
+        String command = "restore " + path("with-enums")
+                + " --allow-omitted-objects --mount enums --to-mount enums1 --table ";
         nokv("root", command + "jobs").expect(0);
         assertMentions(nokv("root", command + "old").expect(0).err(), "type state is not restored");
         assertEquals(List.of("size", "state", "new", "running", "done"),
@@ -539,7 +543,8 @@ final class PartialRestoreTest {
         String entry = namespace.ownedObjects("bin", ROOT, 0).stream().filter(owned -> owned.kind() == OwnedKind.TRASH)
                 .findFirst().orElseThrow().names().getFirst();
         nokv("root", "backup " + path("with-trash")).expect(0);
-        nokv("root", "restore " + path("with-trash") + " --allow-omitted-objects --mount bin --path /.trash/" + entry + "/d --to /d").expect(0);
+        nokv("root", "restore " + path("with-trash") + " --allow-omitted-objects --mount bin --path /.trash/" + entry
+                + "/d --to /d").expect(0);
         assertEquals(List.of("cat"), sql("bin", "SELECT xattrs ->> 'user.label' FROM files WHERE path = '/d/f'"));
     }
 }

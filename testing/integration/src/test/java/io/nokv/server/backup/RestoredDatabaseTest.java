@@ -232,7 +232,8 @@ class RestoredDatabaseTest {
         for (String name : List.of("original", "other")) {
             String warnings = CapturedRun
                     .of("restore", path("backups"), "--allow-omitted-objects",
-                            "--mount", MOUNT, "--to-mount", "b", "--data", path(name)).expect(0)
+                            "--mount", MOUNT, "--to-mount", "b", "--data", path(name))
+                    .expect(0)
                     .err();
             // The blob store does not exist, which matters only without the original mount.
             assertEquals(name.equals("other"), warnings.contains("nokv blobs check --mount b"), warnings);
@@ -276,7 +277,8 @@ class RestoredDatabaseTest {
         for (String name : List.of("other", "new")) {
             String error = CapturedRun
                     .of("restore", path("backups"), "--allow-omitted-objects",
-                            "--mount", MOUNT, "--to-mount", "c", "--data", path(name)).expect(1)
+                            "--mount", MOUNT, "--to-mount", "c", "--data", path(name))
+                    .expect(1)
                     .err();
             assertTrue(error.contains(blobs.get(1).toString()), error);
             try (Database database = open(name)) {

@@ -58,7 +58,8 @@ enum WayToStart {
                     () -> SharedDatabases.ofDirectory(data, DatabaseOptions.defaults()));
             case MEMORY_URL -> embed("jdbc:nokv:mem:" + directory.getFileName(),
                     () -> SharedDatabases.inMemory(directory.getFileName().toString(), DatabaseOptions.defaults()));
-            case PACKAGE -> serve(data, ConfigFile.find(SourceTree.resolve("build-tools/package/nokv.json"), directory));
+            case PACKAGE ->
+                serve(data, ConfigFile.find(SourceTree.resolve("build-tools/package/nokv.json"), directory));
             case IMAGE -> serve(dataOfImage(directory), new ConfigLayers().config());
             case CHART -> serve(data, configOfChart(directory));
             case CLUSTER -> {
@@ -104,7 +105,8 @@ enum WayToStart {
         Path helm = KubernetesApiServer.program("helm");
         Tools.require("helm", Files.isExecutable(helm));
         Programs.Ended rendered = Programs.run(Map.of("KUBECONFIG", directory.resolve("none").toString()),
-                helm.toString(), "template", "nokv", "deploy/helm/nokv", "--set", "image.repository=nokv,insecure=true");
+                helm.toString(), "template", "nokv", "deploy/helm/nokv", "--set",
+                "image.repository=nokv,insecure=true");
         assertEquals(0, rendered.code(), rendered.out());
         String block = rendered.out().substring(rendered.out().indexOf("nokv.json: |") + "nokv.json: |".length());
         Path file = Files.writeString(directory.resolve("nokv.json"), block.substring(0, block.indexOf("---")));

@@ -212,7 +212,8 @@ class ActionsBrowserTest {
         switch (event) {
             case "replaced" -> root.write(rename + "; INSERT INTO files (path) VALUES ('" + top + "/run/new')");
             case "renamed" -> root.write(rename);
-            case "trashed" -> namespace.apply(new Mutation.RemoveSubtree("default", inode(top), FileName.of("run")), null);
+            case "trashed" ->
+                namespace.apply(new Mutation.RemoveSubtree("default", inode(top), FileName.of("run")), null);
             default -> root.write("DELETE FROM files WHERE path LIKE '" + top + "/%'");
         }
         perform("files?path=" + top + "/run&at=" + version, "main", "Restore this version", ActionsBrowserTest::nothing,

@@ -24,7 +24,8 @@ final class KilledMigration implements AutoCloseable {
                           RETURN NEW;
                         END $$;
                         CREATE TRIGGER kill_first AFTER UPDATE OF format ON nokv.store FOR EACH ROW WHEN (NEW.format <= %d)
-                        EXECUTE FUNCTION public.kill_first()""".formatted(StorageFormat.OLDEST));
+                        EXECUTE FUNCTION public.kill_first()"""
+                        .formatted(StorageFormat.OLDEST));
     }
 
     private long count(String query) throws SQLException {

@@ -32,7 +32,7 @@ public final class Schedules {
     private Schedules() {}
 
     /**
-     * Runs schedules until both limits are reached, or only the one that {@code -Dnokv.schedule} names. 
+     * Runs schedules until both limits are reached, or only the one that {@code -Dnokv.schedule} names.
      *
      * @param engines those of the servers of one database, which the sessions use in turn
      * @return the number of events of each kind

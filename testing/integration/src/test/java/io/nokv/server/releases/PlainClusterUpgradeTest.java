@@ -64,7 +64,8 @@ final class PlainClusterUpgradeTest {
             }
             servers.awaitReady();
             assertEquals(List.of("off"),
-                    sql(0, "", "SHOW nokv.postgres_mode", "SET nokv.dialect = nokv", "CREATE VIEW old AS SELECT 5::float8::text AS five",
+                    sql(0, "", "SHOW nokv.postgres_mode", "SET nokv.dialect = nokv",
+                            "CREATE VIEW old AS SELECT 5::float8::text AS five",
                             "CREATE TABLE wide (n smallint)", "INSERT INTO wide VALUES (70000)"));
             CapturedRun.of("cluster", "upgrade", "--check", "--addr", founders.getFirst()).expect(0);
             roll(ClassArchive.nokv());

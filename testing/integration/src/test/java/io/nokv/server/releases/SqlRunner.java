@@ -60,7 +60,8 @@ final class SqlRunner {
         List<SqlScript.Step> steps = new ArrayList<>();
         try (Connection shared = connect(url, script.mode())) {
             for (SqlScript.Step step : script.steps()) {
-                if (script.mode() != SqlScript.Mode.SESSION && step.sql().startsWith("SET idle_in_transaction_session_timeout")) {
+                if (script.mode() != SqlScript.Mode.SESSION
+                        && step.sql().startsWith("SET idle_in_transaction_session_timeout")) {
                     // The timeout can end the session before the rollback arrives.
                     try (Connection own = connect(url, script.mode())) {
                         steps.add(new SqlScript.Step(step.sql(), answer(own, step.sql())));

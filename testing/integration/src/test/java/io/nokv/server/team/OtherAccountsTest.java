@@ -42,14 +42,17 @@ final class OtherAccountsTest {
             host.start("nokv server --data data").readyLine();
             assertEquals("1\n", host.run(PSQL + "'SELECT 1'"));
             assertEquals("1\n", host.runAsRoot(PSQL + "'SELECT 1'"));
-            host.run("curl -fs http://127.0.0.1:9101/console/api/overview 'http://127.0.0.1:9101/debug/vars?names=true'");
+            host.run(
+                    "curl -fs http://127.0.0.1:9101/console/api/overview 'http://127.0.0.1:9101/debug/vars?names=true'");
             assertAll(() -> assertRejected(host, PSQL + "'SELECT 1'"),
                     () -> assertRejected(host, "nokv sql jdbc:nokv://127.0.0.1/default -e 'SELECT 1'"),
                     () -> assertRejected(host, "nokv mount list --addr 127.0.0.1:8090"),
                     () -> assertRejected(host, "curl -s --fail-with-body http://127.0.0.1:9101/console/api/overview"),
-                    () -> assertEquals(22, asBob(host, "curl -fs 'http://127.0.0.1:9101/debug/vars?names=true'").code()),
+                    () -> assertEquals(22,
+                            asBob(host, "curl -fs 'http://127.0.0.1:9101/debug/vars?names=true'").code()),
                     () -> assertEquals(0,
-                            asBob(host, "for p in healthz readyz metrics; do curl -fs 127.0.0.1:9101/$p; done").code()));
+                            asBob(host, "for p in healthz readyz metrics; do curl -fs 127.0.0.1:9101/$p; done")
+                                    .code()));
             host.run(PSQL + "\"CREATE USER bob SUPERUSER PASSWORD 'secret'\"");
             assertEquals("bob\n",
                     asBob(host, "PGPASSWORD=secret " + PSQL.replace("any", "bob") + "'SELECT current_user'").out());

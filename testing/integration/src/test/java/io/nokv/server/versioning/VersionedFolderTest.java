@@ -224,7 +224,8 @@ class VersionedFolderTest {
         Path file = states.resolve(names(states, path -> path.toString().contains("base-")).getFirst());
         String state = Files.readString(file, ISO_8859_1);
         for (String name : List.of("cat/1.jpg", "dog/1.jpg")) {
-            Map<String, Object> found = Files.readAttributes(folder.resolve(name), "unix:ino,size,lastModifiedTime,ctime");
+            Map<String, Object> found = Files.readAttributes(folder.resolve(name),
+                    "unix:ino,size,lastModifiedTime,ctime");
             String stamp = "%s %s %d %d %s".formatted(found.get("ino"), found.get("size"),
                     ((FileTime) found.get("lastModifiedTime")).to(NANOSECONDS),
                     ((FileTime) found.get("ctime")).to(NANOSECONDS), name);

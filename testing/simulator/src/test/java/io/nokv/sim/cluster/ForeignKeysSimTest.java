@@ -173,7 +173,7 @@ class ForeignKeysSimTest {
     private static SqlSession connect(ClusterProcess process) {
         return NokvSqlEngine.open(process.namespace(), process.node().ports())
                 .open(new SqlEngine.SessionOptions(MOUNT, "tester")
-                        .withDefaults(Map.of( "lock_timeout", "500")));
+                        .withDefaults(Map.of("lock_timeout", "500")));
     }
 
     private void work(ClusterProcess process) {

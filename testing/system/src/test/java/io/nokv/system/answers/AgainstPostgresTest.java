@@ -102,7 +102,7 @@ final class AgainstPostgresTest {
     }
 
     @Test
-    void sameRows( @TempDir Path directory) {
+    void sameRows(@TempDir Path directory) {
         LongStream.rangeClosed(FIRST / BLOCK, (FIRST + STATEMENTS - 1) / BLOCK).parallel()
                 .forEach(block -> block(block, directory));
         System.out.println(summary());

@@ -96,7 +96,8 @@ final class SqlLogicTest {
                 if (!step.isQuery() && step.sql().startsWith("DROP VIEW")) {
                     // SQLite drops a view under another view. The files drop the dependent views next.
                     step = new LogicScript.Step(
-                            step.sql().strip().replaceFirst("^DROP VIEW (IF EXISTS )?", "DROP VIEW IF EXISTS ") + " CASCADE",
+                            step.sql().strip().replaceFirst("^DROP VIEW (IF EXISTS )?", "DROP VIEW IF EXISTS ")
+                                    + " CASCADE",
                             "", "", step.expected());
                 }
                 if (!step.isQuery()) {

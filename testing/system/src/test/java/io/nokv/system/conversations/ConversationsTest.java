@@ -66,14 +66,16 @@ final class ConversationsTest {
         nokv = LocalServer.start(directory);
         postgres = PostgresServer.start(SourceTree.resolve("testing/system/target/postgres-conversations"),
                 Map.of("fsync", "off",
-                        "shared_buffers", "16MB", "timezone", "UTC", "log_min_messages", "fatal", "search_path", "'public, nokv'",
+                        "shared_buffers", "16MB", "timezone", "UTC", "log_min_messages", "fatal", "search_path",
+                        "'public, nokv'",
                         "statement_timeout", "1h"));
         try (Peer setup = postgres(List.of())) {
             assertEquals(List.of("C CREATE SCHEMA", "C CREATE TABLE", "C ALTER DATABASE", "Z I"),
-                    setup.query("""
-                            CREATE SCHEMA nokv;
-                            CREATE TABLE nokv.entries (parent bigint, name varchar, size bigint, PRIMARY KEY (parent, name));
-                            ALTER DATABASE postgres SET DateStyle = 'ISO, MDY'"""));
+                    setup.query(
+                            """
+                                    CREATE SCHEMA nokv;
+                                    CREATE TABLE nokv.entries (parent bigint, name varchar, size bigint, PRIMARY KEY (parent, name));
+                                    ALTER DATABASE postgres SET DateStyle = 'ISO, MDY'"""));
         }
     }
 

@@ -43,7 +43,8 @@ final class ArgumentTypesTest {
     @Test
     @Tag(Tier.SLOW)
     void scalarFunctionsGiveNoInternalError() throws SQLException {
-        check(Builtins.of(Dialect.POSTGRESQL).names().stream().filter(name -> name.matches("\\w+") && !name.contains("SLEEP"))
+        check(Builtins.of(Dialect.POSTGRESQL).names().stream()
+                .filter(name -> name.matches("\\w+") && !name.contains("SLEEP"))
                 .sorted().toList(),
                 List.of("%s(v)", "%s(v, v)", "%s(v, i)", "%s('a', v)", "%s(v, v, v)"));
     }

@@ -35,7 +35,8 @@ enum DefinitionCorpus {
     record Entry(String source, String statement, String result) {
         String line() {
             return String.join("\t", Stream.of(source, statement, result)
-                    .map(text -> text.replace("\\", "\\\\").replace("\t", "\\t").replace("\n", "\\n").replace("\r", "\\r"))
+                    .map(text -> text.replace("\\", "\\\\").replace("\t", "\\t").replace("\n", "\\n").replace("\r",
+                            "\\r"))
                     .toList());
         }
 

@@ -49,7 +49,8 @@ final class DialectSettingTest {
     @Test
     void setAndTheStartupMessageAcceptOnlyPostgresql() throws IOException {
         int port = RandomExpressionsTest.port(server.postgresAddress());
-        try (WireClient client = new WireClient(port, Map.of("user", "test", "options", "-c nokv.dialect=postgresql"))) {
+        try (WireClient client = new WireClient(port,
+                Map.of("user", "test", "options", "-c nokv.dialect=postgresql"))) {
             assertEquals(AS_POSTGRES, value(client, QUERY));
             client.run("SET nokv.dialect = postgresql", false);
             assertEquals("postgresql", value(client, "SHOW nokv.dialect"));

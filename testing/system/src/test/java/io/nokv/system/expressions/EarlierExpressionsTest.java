@@ -53,7 +53,8 @@ final class EarlierExpressionsTest {
         DefinitionCorpus.RE2.unpack(directory);
         String data = directory.resolve("data").toString();
         List<String> definitions = List.of("CREATE VIEW fresh AS SELECT 'é' ~ '\\w' AS found",
-                "CREATE TABLE checked (s text CHECK (s ~ '\\w'))", "CREATE TABLE filled (b bool DEFAULT ('é' ~ '\\w'))");
+                "CREATE TABLE checked (s text CHECK (s ~ '\\w'))",
+                "CREATE TABLE filled (b bool DEFAULT ('é' ~ '\\w'))");
         for (String definition : definitions) {
             String error = CapturedRun.of("sql", "--data", data, "-e", definition).expect(1).err();
             assertTrue(error.contains("format 10"), error);

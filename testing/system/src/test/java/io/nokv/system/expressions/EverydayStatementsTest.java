@@ -83,7 +83,7 @@ final class EverydayStatementsTest {
         postgres = new WireClient(reference.port(),
                 Map.of("user", "postgres", "database", "everyday", "TimeZone", "UTC"));
         wire = new WireClient(RandomExpressionsTest.port(server.postgresAddress()),
-                Map.of("user", "test",  "TimeZone", "UTC"));
+                Map.of("user", "test", "TimeZone", "UTC"));
         jdbc = DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress());
         postgres.run(
                 """

@@ -93,7 +93,7 @@ final class RandomExpressionsTest {
         // As in production: Calcite has assertions that its own rewritings break.
         ClassLoader.getSystemClassLoader().setPackageAssertionStatus("org.apache.calcite", false);
         QUIET.forEach(logger -> logger.setLevel(Level.SEVERE));
-        try (LocalServer nokv =  LocalServer.start(directory);
+        try (LocalServer nokv = LocalServer.start(directory);
                 PostgresServer postgres = PostgresServer.start(
                         SourceTree
                                 .resolve("testing/system/target/postgres-expressions-" + ProcessHandle.current().pid()),

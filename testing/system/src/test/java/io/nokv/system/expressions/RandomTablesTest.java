@@ -73,18 +73,18 @@ final class RandomTablesTest {
     private RandomNames names;
 
     @Test
-    void historiesMeanWhatTheyMeanInPostgres( @TempDir Path directory)
+    void historiesMeanWhatTheyMeanInPostgres(@TempDir Path directory)
             throws IOException, SQLException {
         assumeTrue(PostgresServer.hasBinaries(), "PostgreSQL's binaries are there for Linux on x86-64 only");
         // As in production: Calcite has assertions that its own rewritings break.
         ClassLoader.getSystemClassLoader().setPackageAssertionStatus("org.apache.calcite", false);
         RandomExpressionsTest.QUIET.forEach(logger -> logger.setLevel(Level.SEVERE));
-        try (LocalServer server =  LocalServer.start(directory);
+        try (LocalServer server = LocalServer.start(directory);
                 PostgresServer reference = PostgresServer.start(
                         SourceTree.resolve("testing/system/target/postgres-tables-" + ProcessHandle.current().pid()),
                         Map.of("fsync", "off", "shared_buffers", "16MB", "jit", "off", "log_min_messages", "fatal"))) {
             Login.createAll(server);
-            Login login = Login.draw(new SplittableRandom(RunSeed.get() ));
+            Login login = Login.draw(new SplittableRandom(RunSeed.get()));
             System.out.println("as " + login);
             try (WireClient first = new WireClient(reference.port(), Map.of("user", "postgres"))) {
                 first.run("CREATE DATABASE tables TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C'", false);
@@ -92,7 +92,7 @@ final class RandomTablesTest {
             try (WireClient theirs = new WireClient(reference.port(),
                     Map.of("user", "postgres", "database", "tables", "TimeZone", "UTC"));
                     WireClient ours = new WireClient(RandomExpressionsTest.port(server.postgresAddress()),
-                            Map.of("user", login.user(),  "TimeZone", "UTC"))) {
+                            Map.of("user", login.user(), "TimeZone", "UTC"))) {
                 postgres = theirs;
                 nokv = ours;
                 postgres.run("CREATE SCHEMA nokv", false);
