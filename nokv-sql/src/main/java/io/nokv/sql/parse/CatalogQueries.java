@@ -20,15 +20,18 @@ import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlSelect;
+import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.SqlWithItem;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
+import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.util.SqlBasicVisitor;
 import org.apache.calcite.sql.util.SqlShuttle;
+import org.apache.calcite.sql.validate.SqlValidatorUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a query that reads only system tables two of PostgreSQL's conventions, on which clients depend whatever the dialect is: the backslash
- * escapes in LIKE, and each table has the hidden column {@code tableoid}.
+ * Gives a query that reads only system tables three of PostgreSQL's conventions, on which clients depend whatever the dialect is: the backslash
+ * escapes in LIKE, each table has the hidden column {@code tableoid}, and a join lists the columns of a table in their order.
  */
 public final class CatalogQueries extends SqlShuttle {
     /** The function that spells {@code public} as the session's information_schema does, and keeps other names. */
@@ -60,8 +63,33 @@ public final class CatalogQueries extends SqlShuttle {
         Sources sources = new Sources();
         statement.accept(sources);
         return sources.system && !sources.other
-                ? Objects.requireNonNull(statement.accept(new CatalogQueries(sources.standard)))
+                ? Objects.requireNonNull(inColumnOrder(statement).accept(new CatalogQueries(sources.standard)))
                 : statement;
+    }
+
+    /** Orders a plain join with {@code pg_attribute}. PostgreSQL's plans use its index, and ADBC relies on the resulting order. */
+    private static SqlNode inColumnOrder(SqlNode statement) {
+        if (statement instanceof SqlSelect select && select.getFrom() instanceof SqlJoin join && !select.hasOrderBy()
+                && !select.isDistinct() && select.getGroup() == null && select.getHaving() == null
+                && select.getSelectList().stream().allMatch(item -> SqlUtil.stripAs(item) instanceof SqlIdentifier)
+                && aliasOfAttributes(join) instanceof String alias) {
+            SqlParserPos position = select.getParserPosition();
+            select.setOrderBy(SqlNodeList.of(new SqlIdentifier(List.of(alias, "attrelid"), position),
+                    new SqlIdentifier(List.of(alias, "attnum"), position)));
+        }
+        return statement;
+    }
+
+    private static @Nullable String aliasOfAttributes(SqlNode from) {
+        if (from instanceof SqlJoin join) {
+            return aliasOfAttributes(join.getLeft()) instanceof String left ? left : aliasOfAttributes(join.getRight());
+        }
+        // A list of aliases could rename the columns.
+        boolean isPlain = !(from instanceof SqlCall call) || call.operandCount() == 2;
+        return isPlain && SqlUtil.stripAs(from) instanceof SqlIdentifier name
+                && table(name) instanceof SystemTable table && table.name().equals("pg_attribute")
+                ? SqlValidatorUtil.alias(from)
+                : null;
     }
 
     private static @Nullable SystemTable table(SqlIdentifier name) {

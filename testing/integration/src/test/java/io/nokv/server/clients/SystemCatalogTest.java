@@ -63,8 +63,8 @@ class SystemCatalogTest {
     @Test
     void aUserSeesOnlyGrantedMountsAndKnownRoles() throws SQLException {
         String query = "SELECT datname FROM pg_database UNION ALL SELECT rolname FROM pg_roles ORDER BY 1";
-        assertEquals("ada, bob, default, nokv, other, root", text(root, query));
-        assertEquals("bob, default, nokv", text(bob, query));
+        assertEquals("ada, bob, default, nokv, other, pg_database_owner, root", text(root, query));
+        assertEquals("bob, default, nokv, pg_database_owner", text(bob, query));
         assertEquals("{bob=r/nokv,nokv=arwd/nokv}",
                 text(bob, "SELECT relacl FROM pg_class WHERE oid = 'entries'::regclass"));
         assertEquals("3D000", failure(bob, "SELECT has_database_privilege('other', 'CONNECT')"));
@@ -169,6 +169,16 @@ class SystemCatalogTest {
                 Connection other = DriverManager
                         .getConnection("jdbc:postgresql://" + second.postgresAddress() + "/default")) {
             assertEquals("f", text(other, "SELECT pg_terminate_backend(" + text(one, "SELECT pg_backend_pid()") + ")"));
+        }
+    }
+
+    @Test
+    void aJoinListsColumnsInTheirOrder() throws SQLException {
+        try (Connection ada = SERVER.connect("ada")) {
+            assertEquals(List.of("mount", "parent", "name", "inode", "type"), ClientServer.rows(ada, """
+                    SELECT attname FROM pg_class AS cls JOIN pg_attribute AS attr ON cls.oid = attr.attrelid
+                    JOIN pg_type AS typ ON attr.atttypid = typ.oid
+                    WHERE attr.attnum >= 0 AND cls.oid = ?::regclass::oid""", "nokv.dentries"));
         }
     }
 }

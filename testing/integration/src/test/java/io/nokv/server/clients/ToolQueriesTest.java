@@ -150,7 +150,7 @@ class ToolQueriesTest {
     @Test
     void dbeaverFillsItsNavigator() throws SQLException {
         execute(connection, "SET application_name = 'DBeaver - Metadata'", "SET search_path = nokv,\"$user\",public");
-        check("nokv|ada", "SELECT current_schema(),session_user");
+        check("public|ada", "SELECT current_schema(),session_user");
         assertTrue(rows(connection, "SELECT version()").getFirst().startsWith("PostgreSQL 15."));
         check("on", "select setting from pg_catalog.pg_settings where name=?", "standard_conforming_strings");
         check("t", "SELECT string_agg(word, ',') LIKE '%select%' from pg_catalog.pg_get_keywords()");
@@ -201,10 +201,13 @@ class ToolQueriesTest {
                 schema, "proname", "proargtypes", "proargnames").contains("path_of|1043 20|{mount,inode}"));
         check("", "SELECT oid, pg_get_ruledef(oid) FROM pg_rewrite WHERE ev_class=? AND rulename <> '_RETURN'::name",
                 xattrs);
-        check("",
+        // The one extension has the built-in tables, so that pg_dump omits their definitions.
+        List<String> extensions = rows(connection,
                 """
                         SELECT e.oid, t.tables FROM pg_catalog.pg_extension e left join (select ARRAY_AGG(r.relname || '') tables, owner
                         from (select unnest(extconfig) oid, oid owner from pg_extension) c join pg_class r on r.oid = c.oid group by owner) t on t.owner = e.oid""");
+        assertEquals(1, extensions.size());
+        assertTrue(extensions.getFirst().contains(",files,"), extensions::toString);
         for (String table : List.of("pg_roles", "pg_am", "pg_collation", "pg_language", "pg_tablespace")) {
             assertTrue(!rows(connection, "SELECT t.oid,t.* FROM pg_catalog." + table + " t ORDER BY t.oid").isEmpty(),
                     table);

@@ -28,8 +28,14 @@ def connect():
 def reflect():
     schema = connection.adbc_get_table_schema("dentries")
     equal((DENTRIES, pyarrow.int64()), (schema.names, schema.field("parent").type))
-    catalogs = connection.adbc_get_objects(catalog_filter="default", db_schema_filter="nokv",
-                                           table_name_filter="dentries").read_all().to_pylist()
+    # ADBC lists only visible tables, which the built-in ones are not.
+    execute("CREATE TABLE listed (mount text, parent bigint, name text, inode bigint, type text, PRIMARY KEY (mount, parent, name))")
+    try:
+        catalogs = connection.adbc_get_objects(catalog_filter="default", db_schema_filter="public",
+                                               table_name_filter="listed").read_all().to_pylist()
+    finally:
+        execute("DROP TABLE listed")
+        connection.commit()
     table, = catalogs[0]["catalog_db_schemas"][0]["db_schema_tables"]
     equal(DENTRIES, [column["column_name"] for column in table["table_columns"]])
     equal([("PRIMARY KEY", DENTRIES[:3])],
