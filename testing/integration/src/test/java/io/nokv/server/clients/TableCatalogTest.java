@@ -81,7 +81,7 @@ class TableCatalogTest {
                     columns(metadata.getTables(null, "%", "Box%", new String[]{"TABLE"}),
                             "TABLE_NAME", "TABLE_TYPE", "REMARKS"));
             assertEquals(List.of("id|-5|NO|null|YES", "Image|12|NO|null|NO", "label|12|YES|'none'|NO",
-                    "width|" + (natively ? 3 : 2) + "|NO|null|NO"),
+                    "width|2|NO|null|NO"),
                     columns(metadata.getColumns(null, null, "Boxes", "%"), "COLUMN_NAME", "DATA_TYPE", "IS_NULLABLE",
                             "COLUMN_DEF", "IS_AUTOINCREMENT"));
             assertEquals(List.of("6|2|In pixels"), columns(metadata.getColumns(null, null, "Boxes", "width"),
@@ -195,7 +195,7 @@ class TableCatalogTest {
     void aTemporaryTableHidesThePermanentOne() throws SQLException {
         execute(ada, "CREATE TEMP TABLE boxes (other int)");
         assertEquals("other|integer|null|YES", text(ada, "DESCRIBE \"Boxes\""));
-        assertEquals("nokv.\"Boxes\"|f, boxes|t", text(ada,
+        assertEquals("public.\"Boxes\"|f, boxes|t", text(ada,
                 "SELECT oid::regclass, pg_table_is_visible(oid) FROM pg_class WHERE relname ILIKE 'boxes' ORDER BY relpersistence"));
     }
 
@@ -209,7 +209,7 @@ class TableCatalogTest {
             DatabaseMetaData metadata = connection.getMetaData();
             for (ResultSet keys : List.of(metadata.getImportedKeys(null, null, "notes"),
                     metadata.getExportedKeys(null, null, "Boxes"),
-                    metadata.getCrossReference(null, "nokv", "Boxes", null, "nokv", "notes"))) {
+                    metadata.getCrossReference(null, "public", "Boxes", null, "public", "notes"))) {
                 assertEquals(
                         List.of("Boxes|id|notes|box|1|3|0|noted|Boxes_pkey|6",
                                 "Boxes|Image|notes|image|2|3|0|noted|Boxes_pkey|6"),
