@@ -13,6 +13,7 @@ import io.nokv.fsmeta.api.IndexedColumn;
 import io.nokv.fsmeta.api.JournalConsumer;
 import io.nokv.fsmeta.api.Journals;
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Mutation.RenameMode;
 import io.nokv.fsmeta.api.Mutation.XattrMode;
@@ -117,6 +118,8 @@ final class TwinRound {
         foreign = "x" + number;
         inBoth((side, admin) -> {
             admin.registerMount(mount);
+            // The model hides entries by grants and modes. A private directory would also hide the grants below it.
+            admin.contents().setOption(mount, MountOption.PRIVATE_FILES, false);
             admin.registerMount(own);
             List.of(mount, own).forEach(name -> admin.journals().set(name, 0, 0));
             twins.get(side).journaled = List.of(mount, own);
