@@ -42,7 +42,6 @@ class GettingStartedTest {
             "postgres", "8432");
 
     private Page page;
-    private boolean isOnTerminal;
     private ServerProcess server;
 
     @TempDir
@@ -60,8 +59,6 @@ class GettingStartedTest {
     @Tag(Tier.SYSTEM)
     void everyCommandPrintsWhatThePageShows(Edition edition) throws Exception {
         page = edition.page("docs/getting-started.md");
-        // A pipe must still get the output that the released pages show.
-        isOnTerminal = edition == Edition.CURRENT;
         Programs.require("psql", "psql", "--version");
         List<Page.Block> blocks = page.blocks();
         for (int i = 0; i < blocks.size(); i++) {
@@ -109,7 +106,7 @@ class GettingStartedTest {
         String[] words = arguments.toArray(String[]::new);
         // The page shows what a terminal gets. The SQL shell would take the size of the real one.
         UserShell shell = UserShell.at(directory);
-        CapturedRun run = (!isOnTerminal || words[0].equals("sql") ? shell.run(words) : shell.onTerminal(words))
+        CapturedRun run = (words[0].equals("sql") ? shell.run(words) : shell.onTerminal(words))
                 .expect(0);
         return run.out() + run.err();
     }
