@@ -205,11 +205,17 @@ class SharedNamesTest {
                     null);
         }
         check(NameCall.DONE, all.hadoop, new NameCall(Action.PROTECT, name, "775 54321"));
+        int gid = 0;
         for (Action action : List.of(Action.CREATE, Action.WRITE)) {
-            check(NameCall.DONE, model.pick(all.weighted()), new NameCall(action, name + "/new", model.newBytes()));
+            Client client = model.pick(all.weighted());
+            check(NameCall.DONE, client, new NameCall(action, name + "/new", model.newBytes()));
+            // Only FUSE names a group for this user. The other clients get that of the directory.
+            if (action == Action.CREATE && (isSetgid || !client.equals(all.fuse))) {
+                gid = 54321;
+            }
             Stat file = all.admin.stat("default", EntryPath.of("/shared/" + name + "/new"), Set.of(Stat.Part.XATTRS),
                     0);
-            assertEquals(isSetgid ? 54321 : 0, file.entry().attributes().gid(), history.getLast());
+            assertEquals(gid, file.entry().attributes().gid(), history.getLast());
             assertEquals(hasAcl, file.xattrs().stream().anyMatch(xattr -> xattr.name().equals(PosixAcl.ACCESS)),
                     history.getLast());
         }
