@@ -13,6 +13,8 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.config.NewMountsSection;
+import io.nokv.server.config.NokvConfig;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -39,6 +41,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tier.SYSTEM)
 class StorageCommandsTest {
     private static final String MOUNT = "default";
+    /** The tests choose the storage by themselves. */
+    private static final NokvConfig WITHOUT_STORAGE = LocalServer.config()
+            .withNewMounts(new NewMountsSection(0, "", null, null));
 
     @TempDir
     Path directory;
@@ -75,7 +80,7 @@ class StorageCommandsTest {
     void anOperatorSetsChecksAndCollectsAStore() throws Exception {
         Path store = directory.resolve("blobs");
         Path data = directory.resolve("data");
-        try (LocalServer server = LocalServer.start(data);
+        try (LocalServer server = LocalServer.start(data, WITHOUT_STORAGE);
                 NamespaceClient client = server.connect();
                 Connection connection = DriverManager
                         .getConnection("jdbc:nokv://" + server.jdbcAddress() + "/" + MOUNT);
@@ -194,7 +199,7 @@ class StorageCommandsTest {
     @Test
     void theCheckOfASnapshotFindsAMissingBlobAndAFileWithoutReferences() throws Exception {
         Path store = Files.createDirectory(directory.resolve("blobs"));
-        try (LocalServer server = LocalServer.start(directory.resolve("data"));
+        try (LocalServer server = LocalServer.start(directory.resolve("data"), WITHOUT_STORAGE);
                 NamespaceClient client = server.connect();
                 MountContents files = MountContents.open(client, MOUNT, ContentOptions.DEFAULT)) {
             address = server.grpcAddress();
