@@ -140,6 +140,12 @@ public final class RestoreCompletion {
                 }
             }
             return false;
+        } catch (NokvException e) {
+            if (e.code() != FailureCode.VERSION_TOO_OLD) {
+                throw e;
+            }
+            // The history no longer tells, and a series of its own loses no backup.
+            return true;
         }
     }
 
