@@ -95,10 +95,10 @@ final class EverydayValuesTest {
     }
 
     @Test
-    void anAverageSizeIsPrintedInTheDefaultDialect() throws SQLException {
+    void anAverageSizeIsPrintedWithItsScale() throws SQLException {
         try (Connection connection = connect("nokv")) {
             String query = "SELECT pg_size_pretty(avg(size)) FROM (VALUES (1), (%d)) v(size)";
-            assertEquals("1.5 bytes", run(connection, query.formatted(2)));
+            assertEquals("1.5000000000000000 bytes", run(connection, query.formatted(2)));
             assertEquals("49 kB", run(connection, query.formatted(100_000)));
         }
     }
