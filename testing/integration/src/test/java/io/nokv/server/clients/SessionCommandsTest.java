@@ -127,14 +127,18 @@ class SessionCommandsTest {
     }
 
     @Test
-    void overJdbcAFailedStatementUndoesOnlyItself() throws SQLException {
+    void overJdbcASavepointUndoesAFailedStatement() throws SQLException {
         try (Connection c = SERVER.connectNatively("ada")) {
-            execute(c, "SET LOCAL lock_timeout = 1", "BEGIN", insert("a"), "BEGIN");
-            assertEquals("23505", run(c,
-                    "INSERT INTO files (path) VALUES (set_config('application_name', '/out/a', false))"));
-            assertEquals("22012", run(c, "DECLARE c CURSOR FOR SELECT 1 / (size - 1) FROM files FOR UPDATE"));
-            assertEquals("0A000", run(c, "LISTEN \"/out\""));
-            assertEquals("0A000", run(c, "COPY files FROM STDIN"));
+            execute(c, "SET LOCAL lock_timeout = 1", "BEGIN", insert("a"), "BEGIN", "SAVEPOINT s");
+            for (List<String> failure : List.of(
+                    List.of("23505",
+                            "INSERT INTO files (path) VALUES (set_config('application_name', '/out/a', false))"),
+                    List.of("22012", "DECLARE c CURSOR FOR SELECT 1 / (size - 1) FROM files FOR UPDATE"),
+                    List.of("0A000", "LISTEN \"/out\""), List.of("0A000", "COPY files FROM STDIN"))) {
+                assertEquals(failure.getFirst(), run(c, failure.getLast()));
+                assertEquals("25P02", run(c, "SELECT 1"));
+                execute(c, "ROLLBACK TO s");
+            }
             execute(c, "DECLARE c CURSOR FOR SELECT 1", "COMMIT");
             assertEquals(List.of("a"), rows(c, ClientServer.WRITTEN));
             assertEquals("", run(c, "SHOW application_name"));
@@ -149,8 +153,9 @@ class SessionCommandsTest {
             for (String attempt : List.of("SET default_transaction_read_only = off", "RESET ALL", "DISCARD ALL",
                     "BEGIN READ WRITE", "SET transaction_read_only = off")) {
                 execute(c, attempt);
-                assertEquals("25006", run(c, insert("a")), attempt);
                 assertEquals("on", run(c, "SHOW transaction_read_only"));
+                assertEquals("25006", run(c, insert("a")), attempt);
+                execute(c, "ROLLBACK");
             }
         }
     }
