@@ -109,7 +109,7 @@ class PostgresUpgradeTest {
     @Test
     void aNewStoreHasTheNewestFormat() {
         try (Database database = open(InstalledPostgres.shared().database(), true)) {
-            assertEquals(9, database.namespace().storageFormat().active());
+            assertEquals(StorageFormat.NEWEST, database.namespace().storageFormat().active());
         }
     }
 
@@ -161,9 +161,10 @@ class PostgresUpgradeTest {
             assertRecentHistory(database.namespace());
         }
         // Release 0.2.0 accepts only format 1, so it cannot misread the converted rows.
-        assertEquals(8, InstalledPostgres.shared().count(address.database(), "SELECT format FROM nokv.store"));
+        assertEquals(StorageFormat.OLDEST,
+                InstalledPostgres.shared().count(address.database(), "SELECT format FROM nokv.store"));
         try (Database database = open(address, !active)) {
-            assertEquals(9, database.namespace().finalizeUpgrade().active());
+            assertEquals(StorageFormat.NEWEST, database.namespace().finalizeUpgrade().active());
             assertWhole(database);
             assertChangeable(database);
         }
