@@ -126,14 +126,15 @@ class StorageBrowserTest {
                 "no access times", directory.resolve("tree").toString())) {
             browser.await(".source:last-child", text);
         }
-        browser.await(".source:first-child", "512 B in 1 file CapacityUnknownCoverageThe last scan read all");
+        browser.await(".source:first-child",
+                "512 B of apparent size in 1 file CapacityUnknownCoverageThe last scan read all");
         browser.assertFitsAPhone();
         browser.click(".source a", "4 files");
         assertFound("in 4 files incomplete", "team/runs/Model.CKPT", "other/private/secret.ckpt", "team/runs/old.ckpt",
                 "team/ckpt.txt");
 
         open("ada", "");
-        browser.await(".complete .source:only-child", "/nfs/team import(hidden)3.0 MiB in 3 files incomplete");
+        browser.await(".complete .source:only-child", "/nfs/team import(hidden)3.0 MiB on disk in 3 files incomplete");
         browser.await(".source", "CapacityUnknownCoverageThe last scan could not read 1 directory:/nfs/team/locked");
         open("oli", "sources");
         browser.await(".complete .source:only-child", "The last scan read all directories");
