@@ -151,7 +151,8 @@ class LoadCommandTest {
         }
 
         String backup = directory.resolve("backup").toString();
-        command("backup", backup).expect(0);
+        // The listings of these tests name blobs that no store has.
+        command("backup", backup, "--no-blobs").expect(0);
         run("", List.of("snapshot", "create", "/d", "--label", "daily")).expect(0);
         run("", List.of("rm", "-r", "/d")).expect(0);
         run("", List.of("snapshot", "restore", "/d", "daily")).expect(0);
