@@ -99,7 +99,8 @@ final class ReleaseCheck implements Transport {
             if (isRecent) {
                 hasPassed = true;
                 release(next::send);
-            } else if (refusal != null && refusal.reason() == Reason.CLOSED) {
+            } else if (refusal != null
+                    && (refusal.reason() == Reason.CLOSED || refusal.reason() == Reason.NOT_AUTHENTICATED)) {
                 // As for a pipeline that did not start, the next attempt may have another server or password.
                 release(exchange -> exchange.lost(status, false));
             } else if (refusal != null) {
