@@ -170,7 +170,7 @@ class FolderCommandsTest {
     void theDatabaseCanBeInTheFolder() throws IOException {
         write(top, "f", large("f"));
         CapturedRun push = run("push ~ /ds --label v1").expect(0);
-        assertHas("stores the bytes of its files in " + top.resolve("data-blobs"), push.err());
+        assertHas("skipping " + top.resolve("data-blobs"), push.err());
         assertHas(": 1 created", push.out());
         assertHas("0 removed", run("pull /ds ~ --force").expect(0).out());
         assertHas("its own data", run("pull /ds ~/data-blobs --force").expect(1).err());
@@ -227,7 +227,7 @@ class FolderCommandsTest {
         write(top, "keys", "[default]\naws_access_key_id=" + Minio.ACCESS_KEY + "\naws_secret_access_key="
                 + Minio.SECRET_KEY + "\n");
         try (Minio minio = Minio.start(Files.createDirectory(top.resolve("minio")));
-                LocalServer server = LocalServer.start(top.resolve("data"));
+                LocalServer server = LocalServer.start(top.resolve("data"), LocalServer.configWithoutBlobStores());
                 S3Clients s3 = S3Clients.open(S3Settings.DEFAULT.withKeys(Minio.ACCESS_KEY, Minio.SECRET_KEY)
                         .withEndpoint(minio.endpoint()).withRegion(Minio.REGION))) {
             s3.client().createBucket(bucket -> bucket.bucket("all"));
