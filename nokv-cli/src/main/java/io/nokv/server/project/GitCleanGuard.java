@@ -22,6 +22,10 @@ public final class GitCleanGuard {
                 if (directory.startsWith(project.directory()) && !directory.equals(project.directory())
                         && Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS) && Files.isWritable(directory)
                         && Files.getOwner(directory).getName().equals(Project.currentUser())) {
+                    // Git refuses to add a tree with an empty repository that no outer rule ignores.
+                    if (!Files.exists(directory.resolve(".git"))) {
+                        ignore(project, data, directory);
+                    }
                     mark(directory.resolve(".git"));
                 }
             } catch (IOException e) {
@@ -30,6 +34,14 @@ public final class GitCleanGuard {
                     throw new UncheckedIOException("cannot protect " + directory + " from git clean: " + e, e);
                 }
             }
+        }
+    }
+
+    private static void ignore(Project project, Path data, Path directory) throws IOException {
+        if (directory.equals(ProjectSecrets.of(project).directory())) {
+            ProjectFiles.ignoreSecret(project, directory);
+        } else {
+            ProjectFiles.ignoreInGit(project, data);
         }
     }
 

@@ -158,7 +158,7 @@ public class ConfigArguments {
 
     /** Keeps {@code git clean} from deleting the database of the project, if there is one. */
     public final void protectFromGit() {
-        if (choice().project() != null && DataDirectory.holdsDatabase(dataDirectory())) {
+        if (choice().project() != null && !dataGiven() && DataDirectory.holdsDatabase(dataDirectory())) {
             GitCleanGuard.protect(choice().project(), dataDirectory());
         }
     }
