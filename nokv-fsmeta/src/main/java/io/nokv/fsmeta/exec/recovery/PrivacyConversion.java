@@ -100,8 +100,9 @@ public record PrivacyConversion(TxnRunner runner, Mounts mounts, Transactions tr
                 share(name, keepsShared ? _ -> true : isPreparedForUid());
                 update(name, MountRecord::withPrivateFilesFromNow);
             }
-            // Changes now record their private entries. This scan finds the earlier ones.
-            if (mounts.sharesHistory(name)) {
+            // Changes now record their private entries. This scan finds the earlier ones. The cached row may precede the update.
+            View latest = runner.latest();
+            if (Mounts.state(latest, mounts.number(latest, name), name).record().sharesHistory()) {
                 forEachPrivate(name, entries -> expect(name, entries));
             }
         }
