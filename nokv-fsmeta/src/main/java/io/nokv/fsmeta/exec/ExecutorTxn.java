@@ -107,6 +107,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         this.tableBudget = new TableBudget(runner, txn);
         this.memory = new Reservation(changes.memoryPool(), ALLOWANCE_BYTES);
         changes.usage.setInteractive();
+        changes.asView = () -> this;
         chargeCache();
     }
 

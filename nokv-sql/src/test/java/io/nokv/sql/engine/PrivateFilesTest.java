@@ -81,6 +81,7 @@ final class PrivateFilesTest {
         }
         assertMessage(ofKey,
                 () -> mount.as("ben").apply(new Mutation.Link(NAME, key, mount.top, FileName.of("b")), null));
+        assertMessage(ofKey, () -> mount.lines("ben", "UPDATE files SET size = 0 WHERE path = '/top/last'"));
         assertMessage("/top/vault of mount", () -> mount.as("ben").lookup(NAME, vault, FileName.of("alias"), 0));
         assertMessage("the tree of /top of mount",
                 () -> mount.as("ben").rollback(NAME, "/top".getBytes(UTF_8), mount.all.readVersion(), _ -> {}));

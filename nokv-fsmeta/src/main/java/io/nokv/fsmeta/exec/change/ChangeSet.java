@@ -6,10 +6,10 @@ import io.nokv.base.port.CallBatch;
 import io.nokv.fsmeta.api.Actor;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Identity;
-import io.nokv.fsmeta.api.KnownPaths;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Reason;
@@ -62,8 +62,8 @@ public final class ChangeSet {
     public final long nowNs;
     public final UsageChanges usage = new UsageChanges();
     public final PendingDeltas totals;
-    /** The paths that the actor can see in each mount; null until a guard of the transaction provides them. */
-    public Function<String, KnownPaths> guardedPaths;
+    /** The transaction as a view, in which a guard finds the paths that a failure may name; null until its owner sets it. */
+    public Supplier<NamespaceView> asView;
     private final Map<String, MountChanges> mounts = LinkedHashMap.newLinkedHashMap(1);
     private PendingEvents events;
     /** Whether changes produce no events. */

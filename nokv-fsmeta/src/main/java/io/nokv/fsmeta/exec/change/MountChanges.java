@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.OwnedKind;
 import io.nokv.fsmeta.api.PrivateEntries;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.StepGuard;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.mount.Mounts;
@@ -512,10 +513,11 @@ public final class MountChanges {
     /** Returns the paths that a failure may name to the caller. */
     public KnownPaths knownPaths() {
         Actor actor = CallContext.current().actor();
-        if (actor == null || actor.newGuard() == null) {
+        StepGuard guard = actor == null ? null : actor.newGuard();
+        if (guard == null) {
             return reads::pathOf;
         }
-        return changes.guardedPaths != null ? changes.guardedPaths.apply(reads.mountName) : inode -> {
+        return changes.asView != null ? guard.knownPaths(changes.asView.get(), reads.mountName) : inode -> {
             throw NamespaceException.notFound("no path of inode " + inode + " is known to be visible");
         };
     }

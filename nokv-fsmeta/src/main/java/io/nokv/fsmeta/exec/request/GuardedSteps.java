@@ -26,7 +26,7 @@ final class GuardedSteps {
         this.views = views;
         this.guard = actor == null ? null : actor.newGuard();
         if (guard != null) {
-            changes.guardedPaths = mount -> guard.knownPaths(view(), mount);
+            changes.asView = this::view;
         }
     }
 
