@@ -25,11 +25,13 @@ import org.jspecify.annotations.Nullable;
 /** The conversion of inline data, locations and the files of release 0.2.0 to extents. It keeps the bytes, the size and the mtime. */
 final class Conversion {
     private static final int BATCH = 200;
+    private static final int MAX_LOST_LEASES = 2;
 
     private final MountContents contents;
     private final Namespace namespace;
     private final String mount;
     private final LegacyFiles legacy;
+    private int lostLeases;
 
     Conversion(MountContents contents) {
         this.contents = contents;
@@ -70,7 +72,9 @@ final class Conversion {
             namespace.transact(steps, null);
             writer.committed();
         } catch (NamespaceException e) {
-            if (e.reason() != Reason.CONDITION_FAILED) {
+            // An outage or a restore can end the lease of an upload. The next attempt takes a new one.
+            boolean isLeaseLost = e.reason() == Reason.BLOB_NOT_FOUND && lostLeases++ < MAX_LOST_LEASES;
+            if (e.reason() != Reason.CONDITION_FAILED && !isLeaseLost) {
                 throw e;
             }
         }
