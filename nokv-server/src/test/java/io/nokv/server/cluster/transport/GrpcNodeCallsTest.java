@@ -31,10 +31,10 @@ class GrpcNodeCallsTest {
         try (ThreadScheduler scheduler = new ThreadScheduler(1);
                 Nodes nodes = new Nodes(InsecureChannelCredentials.create())) {
             Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                    .addService(new GrpcNodeCalls(_ -> null, scheduler).service(() -> 1, bytes -> {
+                    .addService(nodes.guard(new GrpcNodeCalls(_ -> null, scheduler).service(() -> 1, bytes -> {
                         handled.incrementAndGet();
                         return bytes;
-                    })).build().start();
+                    }))[0]).build().start();
             try {
                 GrpcNodeCalls calls = new GrpcNodeCalls(_ -> nodes.channel("127.0.0.1:" + server.getPort()), scheduler);
                 assertEquals(FailureCode.OVERLOADED,
@@ -56,11 +56,11 @@ class GrpcNodeCallsTest {
                 Nodes nodes = new Nodes(InsecureChannelCredentials.create())) {
             GrpcNodeCalls served = new GrpcNodeCalls(_ -> null, scheduler);
             Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                    .addService(served.service(() -> 1, bytes -> {
+                    .addService(nodes.guard(served.service(() -> 1, bytes -> {
                         started.complete(null);
                         released.join();
                         return bytes;
-                    })).build().start();
+                    }))[0]).build().start();
             try {
                 String address = "127.0.0.1:" + server.getPort();
                 var response = new GrpcNodeCalls(_ -> nodes.channel(address), scheduler).call(1, request);
