@@ -88,8 +88,8 @@ public final class CatalogQueries extends SqlShuttle {
         boolean isPlain = !(from instanceof SqlCall call) || call.operandCount() == 2;
         return isPlain && SqlUtil.stripAs(from) instanceof SqlIdentifier name
                 && table(name) instanceof SystemTable table && table.name().equals("pg_attribute")
-                ? SqlValidatorUtil.alias(from)
-                : null;
+                        ? SqlValidatorUtil.alias(from)
+                        : null;
     }
 
     private static @Nullable SystemTable table(SqlIdentifier name) {

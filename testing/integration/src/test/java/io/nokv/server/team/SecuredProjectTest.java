@@ -104,7 +104,8 @@ final class SecuredProjectTest {
         Files.writeString(owner.file(".gitignore"), "!*.key\n", StandardOpenOption.APPEND);
         owner.ok("secure --host db.example");
         owner.copy("nokv-secrets", "copy");
-        String selected = ChildProcess.run(owner.prepare(new ProcessBuilder("sh", "-ec", "rm -r copy/.git; git init -q; git add -An")))
+        String selected = ChildProcess
+                .run(owner.prepare(new ProcessBuilder("sh", "-ec", "rm -r copy/.git; git init -q; git add -An")))
                 + owner.ok("push ./ /all --dry-run").out();
         assertContains("nokv.json", selected);
         assertFalse(selected.matches("(?s).*(secrets|\\.key|\\.password).*"), selected);
