@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.nokv.base.release.ProductRelease;
 import io.nokv.testing.Tier;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -145,7 +146,7 @@ class DriverJarTest {
         try (URLClassLoader loader = alone()) {
             SQLException e = assertThrows(java.sql.SQLNonTransientConnectionException.class, () -> load(loader)
                     .connect("jdbc:nokv://127.0.0.1:" + server.getAddress().getPort(), new Properties()));
-            assertTrue(e.getMessage().startsWith("the server is too old for this driver"), e.getMessage());
+            assertTrue(e.getMessage().startsWith("the server is too old for this client"), e.getMessage());
         } finally {
             server.stop(0);
         }
@@ -170,6 +171,7 @@ class DriverJarTest {
             response = new Service.CloseConnectionResponse(null);
         }
         byte[] body = translation.serializeResponse(response);
+        exchange.getResponseHeaders().set(ProductRelease.HEADER, ProductRelease.CURRENT);
         exchange.sendResponseHeaders(response instanceof Service.ErrorResponse ? 500 : 200, body.length);
         exchange.getResponseBody().write(body);
         exchange.close();

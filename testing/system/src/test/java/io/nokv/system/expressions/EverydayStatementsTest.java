@@ -62,6 +62,8 @@ final class EverydayStatementsTest {
     private static final Set<Integer> PLAIN_TYPES = Set.of(Types.INTEGER, Types.BIGINT, Types.VARCHAR);
 
     private static LocalServer server;
+    /** The two sessions change the same rows in open transactions, so on one server they would wait for each other. */
+    private static LocalServer jdbcServer;
     private static PostgresServer reference;
     private static WireClient postgres;
     private static WireClient wire;
@@ -73,7 +75,8 @@ final class EverydayStatementsTest {
         // As in production: Calcite has assertions that its own rewritings break.
         ClassLoader.getSystemClassLoader().setPackageAssertionStatus("org.apache.calcite", false);
         RandomExpressionsTest.QUIET.forEach(logger -> logger.setLevel(Level.SEVERE));
-        server = LocalServer.start(directory);
+        server = LocalServer.start(directory.resolve("wire"));
+        jdbcServer = LocalServer.start(directory.resolve("jdbc"));
         reference = PostgresServer.start(
                 SourceTree.resolve("testing/system/target/postgres-everyday-" + ProcessHandle.current().pid()),
                 Map.of("fsync", "off", "shared_buffers", "16MB", "jit", "off", "log_min_messages", "fatal"));
@@ -84,7 +87,7 @@ final class EverydayStatementsTest {
                 Map.of("user", "postgres", "database", "everyday", "TimeZone", "UTC"));
         wire = new WireClient(RandomExpressionsTest.port(server.postgresAddress()),
                 Map.of("user", "test", "TimeZone", "UTC"));
-        jdbc = DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress());
+        jdbc = DriverManager.getConnection("jdbc:nokv://" + jdbcServer.jdbcAddress());
         postgres.run(
                 """
                         CREATE TABLE files (path text PRIMARY KEY, name text GENERATED ALWAYS AS (substring(path FROM '[^/]*$')) STORED,
@@ -99,12 +102,14 @@ final class EverydayStatementsTest {
             }
             client.run("UPDATE files SET mtime = '2026-01-01 00:00:00Z' WHERE type = 'DIRECTORY'", false);
         }
+        DATA.forEach(sql -> assertFalse(overJdbc(sql).failed(), sql));
+        assertFalse(overJdbc("UPDATE files SET mtime = '2026-01-01 00:00:00Z' WHERE type = 'DIRECTORY'").failed());
         TEMPORARY.forEach(sql -> assertFalse(overJdbc(sql).failed(), sql));
     }
 
     @AfterAll
     static void stop() throws Exception {
-        for (AutoCloseable each : new AutoCloseable[]{jdbc, wire, postgres, reference, server}) {
+        for (AutoCloseable each : new AutoCloseable[]{jdbc, wire, postgres, reference, server, jdbcServer}) {
             if (each != null) {
                 each.close();
             }
