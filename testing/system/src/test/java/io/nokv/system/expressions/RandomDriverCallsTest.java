@@ -282,7 +282,8 @@ final class RandomDriverCallsTest {
                 echo.setTimestamp(2, time, utc);
                 ResultSet row = echo.executeQuery();
                 assertTrue(row.next());
-                assertEquals(LocalDateTime.of(year, 1, 1, year == 2020 ? 5 : 0, 0), row.getObject(1, LocalDateTime.class));
+                assertEquals(LocalDateTime.of(year, 1, 1, year == 2020 ? 5 : 0, 0),
+                        row.getObject(1, LocalDateTime.class));
                 assertEquals(time, row.getTimestamp(1, year == 2020 ? utc : own));
                 assertEquals(time, row.getTimestamp(2, utc));
             }
