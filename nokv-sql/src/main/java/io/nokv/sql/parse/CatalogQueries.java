@@ -71,8 +71,11 @@ public final class CatalogQueries extends SqlShuttle {
     private static SqlNode inColumnOrder(SqlNode statement) {
         if (statement instanceof SqlSelect select && select.getFrom() instanceof SqlJoin join && !select.hasOrderBy()
                 && !select.isDistinct() && select.getGroup() == null && select.getHaving() == null
-                && select.getSelectList().stream().allMatch(item -> SqlUtil.stripAs(item) instanceof SqlIdentifier)
-                && aliasOfAttributes(join) instanceof String alias) {
+                && select.getSelectList().stream().allMatch(item -> SqlUtil.stripAs(item) instanceof SqlIdentifier)) {
+            String alias = aliasOfAttributes(join);
+            if (alias == null) {
+                return statement;
+            }
             SqlParserPos position = select.getParserPosition();
             select.setOrderBy(SqlNodeList.of(new SqlIdentifier(List.of(alias, "attrelid"), position),
                     new SqlIdentifier(List.of(alias, "attnum"), position)));
@@ -82,14 +85,13 @@ public final class CatalogQueries extends SqlShuttle {
 
     private static @Nullable String aliasOfAttributes(SqlNode from) {
         if (from instanceof SqlJoin join) {
-            return aliasOfAttributes(join.getLeft()) instanceof String left ? left : aliasOfAttributes(join.getRight());
+            String left = aliasOfAttributes(join.getLeft());
+            return left != null ? left : aliasOfAttributes(join.getRight());
         }
         // A list of aliases could rename the columns.
         boolean isPlain = !(from instanceof SqlCall call) || call.operandCount() == 2;
-        return isPlain && SqlUtil.stripAs(from) instanceof SqlIdentifier name
-                && table(name) instanceof SystemTable table && table.name().equals("pg_attribute")
-                        ? SqlValidatorUtil.alias(from)
-                        : null;
+        SystemTable table = isPlain && SqlUtil.stripAs(from) instanceof SqlIdentifier name ? table(name) : null;
+        return table != null && table.name().equals("pg_attribute") ? SqlValidatorUtil.alias(from) : null;
     }
 
     private static @Nullable SystemTable table(SqlIdentifier name) {
