@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the other accounts of a machine reach on a server without users. */
+/** Checks that a server without users denies its data to the other accounts of its machine. */
 @Tag(Tier.SYSTEM)
 final class OtherAccountsTest {
     private static final String REJECTED = "accepts only its own account";
