@@ -27,6 +27,7 @@ import io.nokv.benchmark.sql.SqlBenchmark;
 import io.nokv.benchmark.sql.StatementsBenchmark;
 import io.nokv.benchmark.sql.TablesBenchmark;
 import io.nokv.benchmark.sql.TagBenchmark;
+import io.nokv.benchmark.sql.ToolBenchmark;
 import io.nokv.benchmark.sql.TotalsBenchmark;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -43,7 +44,7 @@ import picocli.CommandLine.Command;
         ReleaseComparison.class, RightsBenchmark.class, ScaleBenchmark.class, SparkBenchmark.class, SqlBenchmark.class,
         Start.class, StatementsBenchmark.class,
         WarmUp.class,
-        TablesBenchmark.class, TagBenchmark.class,
+        TablesBenchmark.class, TagBenchmark.class, ToolBenchmark.class,
         TotalsBenchmark.class,
         TransfersBenchmark.class}, description = "Benchmarks against peers, side by side in one run on this machine.", synopsisSubcommandLabel = "BENCHMARK")
 public final class Main {
