@@ -166,7 +166,7 @@ public final class Beside implements Callable<Integer> {
     }
 
     private void measure(Load load, Map<String, Call> calls) throws Exception {
-        // The compiler has normal priority: while it works on the long statement, the calls would measure the compiler.
+        // The compiler takes no turns: while it works on the long statement, the calls would measure the compiler.
         try (Others _ = new Others(load, Collections.max(counts))) {
             warmUp(calls);
         }

@@ -46,12 +46,10 @@ public interface Scheduler {
     }
 
     /**
-     * Runs {@code work}, for whose end others wait, and answers what it does. Work of {@link #executeLong} may have a low priority, with which it
-     * would hold up everybody while the cores are busy.
+     * Reports a client's call on the current thread. While such calls arrive outside {@link #executeLong}, that work leaves a core to them. Costs as
+     * much as reading the clock.
      */
-    default <T> T atNormalPriority(String name, Supplier<T> work) {
-        return work.get();
-    }
+    default void noteCall() {}
 
     /** Runs {@code work} once, {@code delayNanos} (≥ 0) from now by the monotonic clock, on a flow of its own. */
     Timer after(long delayNanos, String name, Runnable work);

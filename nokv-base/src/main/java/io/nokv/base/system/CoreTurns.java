@@ -5,12 +5,16 @@ import java.util.function.Consumer;
 
 /**
  * Who of many that work for long may use a core: as many as there are turns, each for {@link #TURN_NANOS} when others wait,
- * in order of arrival. Short work needs none. Waits for nothing itself; thread-safe.
+ * in order of arrival. Short work needs none, and while it arrives, one turn of several stays unused. Waits for nothing itself; thread-safe.
  */
 final class CoreTurns {
     /** What work may use before it needs a turn. */
     static final long FREE_NANOS = 5_000_000L;
     static final long TURN_NANOS = 5_000_000L;
+    /** How long a core stays unused after a short call. */
+    static final long RESERVED_NANOS = 20_000_000L;
+    /** Calls on many cores share the field with their time, so they write it only this often. */
+    private static final long NOTE_NANOS = 500_000L;
 
     private enum State {
         FREE, WAITS, HAS
@@ -19,10 +23,14 @@ final class CoreTurns {
     /** Guarded by itself, with {@link #left} and every write of a state. */
     private final ArrayDeque<Worker> waiting = new ArrayDeque<>();
     private final Consumer<Worker> called;
+    private volatile long lastShortCall;
+    private volatile boolean hasShortCall;
+    private final int turns;
     private int left;
 
     /** @param called hears of a worker that has waited and has its turn now */
     CoreTurns(int turns, Consumer<Worker> called) {
+        this.turns = turns;
         this.left = turns;
         this.called = called;
     }
@@ -33,6 +41,7 @@ final class CoreTurns {
         private volatile State state = State.FREE;
         /** When the work began, or the turn. */
         private volatile long since;
+        private volatile long began;
 
         private Worker(Thread thread) {
             this.thread = thread;
@@ -41,6 +50,13 @@ final class CoreTurns {
         /** New work begins. */
         void begin(long now) {
             since = now;
+            began = now;
+        }
+
+        /** Returns the number of turns that it must leave unused. The call that has started the work itself does not count. */
+        private int reserved(long now) {
+            long call = lastShortCall;
+            return turns > 1 && hasShortCall && call - began > 0 && now - call < RESERVED_NANOS ? 1 : 0;
         }
 
         /** False when the worker should stand until {@link #called}, for it is the turn of others. */
@@ -49,13 +65,13 @@ final class CoreTurns {
             return switch (state) {
                 case FREE -> soFar < FREE_NANOS || take(now);
                 case HAS -> soFar < TURN_NANOS || !handOn(now);
-                case WAITS -> false;
+                case WAITS -> takeUnused(now);
             };
         }
 
         private boolean take(long now) {
             synchronized (waiting) {
-                if (left > 0) {
+                if (waiting.isEmpty() && left > reserved(now)) {
                     left--;
                     grant(now);
                     return true;
@@ -66,17 +82,26 @@ final class CoreTurns {
             }
         }
 
+        /** Passes on a turn that is no longer reserved, and returns whether this worker has one. */
+        private boolean takeUnused(long now) {
+            synchronized (waiting) {
+                callWaiting(now);
+                return state == State.HAS;
+            }
+        }
+
         /** False when nobody wants it. */
         private boolean handOn(long now) {
             synchronized (waiting) {
                 since = now;
-                if (waiting.isEmpty()) {
+                if (waiting.isEmpty() && left >= reserved(now)) {
                     return false;
                 }
-                callNext(now);
+                left++;
                 state = State.WAITS;
                 waiting.add(this);
-                return true;
+                callWaiting(now);
+                return state == State.WAITS;
             }
         }
 
@@ -85,10 +110,15 @@ final class CoreTurns {
             state = State.HAS;
         }
 
-        private void callNext(long now) {
-            Worker next = waiting.poll();
-            next.grant(now);
-            called.accept(next);
+        private void callWaiting(long now) {
+            while (!waiting.isEmpty() && left > waiting.peek().reserved(now)) {
+                left--;
+                Worker next = waiting.poll();
+                next.grant(now);
+                if (next != this) {
+                    called.accept(next);
+                }
+            }
         }
 
         /** The work ends, or waits for something else than a core. */
@@ -99,22 +129,23 @@ final class CoreTurns {
             synchronized (waiting) {
                 if (state == State.WAITS) {
                     waiting.remove(this);
-                } else if (waiting.isEmpty()) {
-                    left++;
                 } else {
-                    callNext(now);
+                    left++;
+                    callWaiting(now);
                 }
                 state = State.FREE;
             }
         }
 
-        /** Whether it has or wants a turn: it works for longer than what is free. */
-        boolean isLong() {
-            return state != State.FREE;
-        }
-
         Thread thread() {
             return thread;
+        }
+    }
+
+    void noteShortCall(long now) {
+        if (!hasShortCall || now - lastShortCall >= NOTE_NANOS) {
+            lastShortCall = now;
+            hasShortCall = true;
         }
     }
 

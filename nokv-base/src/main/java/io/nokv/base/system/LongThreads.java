@@ -16,12 +16,9 @@ final class LongThreads {
     private static final long IDLE_SECONDS = 10;
 
     private final SynchronousQueue<Runnable> handOver = new SynchronousQueue<>();
-    private final Runnable lowerPriority;
     private final CoreTurns turns;
 
-    /** @param lowerPriority called once on a thread that works for long; the thread ends with that work */
-    LongThreads(int cores, Runnable lowerPriority) {
-        this.lowerPriority = lowerPriority;
+    LongThreads(int cores) {
         this.turns = new CoreTurns(cores, worker -> LockSupport.unpark(worker.thread()));
     }
 
@@ -39,9 +36,11 @@ final class LongThreads {
         }
     }
 
-    /** Whether the calling thread has a low priority. */
-    static boolean isLowered() {
-        return Thread.currentThread() instanceof LongThread thread && thread.lowered;
+    /** See {@link io.nokv.base.port.Scheduler#noteCall}. */
+    void noteCall() {
+        if (!(Thread.currentThread() instanceof LongThread)) {
+            turns.noteShortCall(System.nanoTime());
+        }
     }
 
     /** The calling thread is about to wait for somebody. */
@@ -54,7 +53,6 @@ final class LongThreads {
     private final class LongThread extends Thread {
         private final CoreTurns.Worker turn = turns.worker(this);
         private Runnable work;
-        private boolean lowered;
 
         LongThread(String name, Runnable work) {
             super(null, null, name, 0, false);
@@ -72,8 +70,9 @@ final class LongThreads {
                     } finally {
                         turn.giveBack(System.nanoTime());
                     }
-                    // An unprivileged thread cannot raise its priority again.
-                    work = lowered ? null : handOver.poll(IDLE_SECONDS, TimeUnit.SECONDS);
+                    // An idle thread must not keep the memory of its last work.
+                    work = null;
+                    work = handOver.poll(IDLE_SECONDS, TimeUnit.SECONDS);
                 }
             } catch (InterruptedException _) {
                 // Nobody needs an idle thread that is told to end.
@@ -81,12 +80,7 @@ final class LongThreads {
         }
 
         void makeWay() {
-            boolean goesOn = turn.mayGoOn(System.nanoTime());
-            if (!lowered && turn.isLong()) {
-                lowered = true;
-                lowerPriority.run();
-            }
-            if (!goesOn) {
+            if (!turn.mayGoOn(System.nanoTime())) {
                 LockSupport.parkNanos(LongThreads.this, STAND_NANOS);
             }
         }

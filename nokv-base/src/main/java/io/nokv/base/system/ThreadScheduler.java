@@ -3,7 +3,6 @@ package io.nokv.base.system;
 import io.nokv.base.port.CallBatch;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
-import io.nokv.base.port.TimeLimit;
 import io.nokv.base.port.Waiter;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,18 +37,10 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
 
     /** @param offloadThreads how many jobs may use a core at once, at least 1 */
     public ThreadScheduler(int offloadThreads) {
-        this(offloadThreads, () -> {});
-    }
-
-    /**
-     * @param offloadThreads how many jobs may use a core at once, at least 1
-     * @param lowerPriority lowers the priority of the platform thread that calls, for good; for work that takes long
-     */
-    public ThreadScheduler(int offloadThreads, Runnable lowerPriority) {
         pool = Executors.newFixedThreadPool(offloadThreads, daemons("nokv-offload-"));
         timers = new ScheduledThreadPoolExecutor(1, daemons("nokv-timer-"));
         timers.setRemoveOnCancelPolicy(true);
-        longThreads = new LongThreads(Runtime.getRuntime().availableProcessors(), lowerPriority);
+        longThreads = new LongThreads(Runtime.getRuntime().availableProcessors());
     }
 
     /** One offload thread per core. */
@@ -87,11 +78,6 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
 
     @Override
     public void executeBlocking(String name, Runnable work) {
-        if (LongThreads.isLowered()) {
-            // A new platform thread would inherit the caller's low priority.
-            execute(name, () -> executeBlocking(name, work));
-            return;
-        }
         try {
             blocking.execute(endingAtClose(work));
         } catch (OutOfMemoryError noThread) {
@@ -123,14 +109,8 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     }
 
     @Override
-    public <T> T atNormalPriority(String name, Supplier<T> work) {
-        if (!LongThreads.isLowered()) {
-            return work.get();
-        }
-        Promise<T> end = promise();
-        BooleanSupplier isCancelled = TimeLimit.cancellation();
-        execute(name, () -> TimeLimit.untilCancelled(isCancelled, () -> settle(end, work)));
-        return end.await();
+    public void noteCall() {
+        longThreads.noteCall();
     }
 
     private static <T> void settle(Promise<T> promise, Supplier<T> work) {

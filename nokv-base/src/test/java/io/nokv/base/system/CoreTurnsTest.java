@@ -25,8 +25,36 @@ class CoreTurnsTest {
         b.begin(0);
         assertTrue(a.mayGoOn(LONG));
         assertTrue(b.mayGoOn(LONG - 1));
-        assertTrue(a.isLong());
-        assertFalse(b.isLong());
+        assertFalse(b.mayGoOn(LONG));
+    }
+
+    @Test
+    void longWorkLeavesOneOfSeveralCoresToShortCalls() {
+        CoreTurns two = new CoreTurns(2, called::add);
+        CoreTurns.Worker first = two.worker(null);
+        CoreTurns.Worker second = two.worker(null);
+        two.noteShortCall(-1);
+        first.begin(0);
+        second.begin(0);
+        assertTrue(first.mayGoOn(LONG) && second.mayGoOn(LONG), "the call that has started the work does not count");
+
+        long call = LONG + 1;
+        two.noteShortCall(call);
+        assertFalse(first.mayGoOn(LONG + TURN));
+        assertFalse(first.mayGoOn(LONG + TURN + 1));
+        assertEquals(List.of(), called);
+        assertFalse(second.mayGoOn(LONG + TURN + 1), "the two share the remaining turn");
+        assertEquals(List.of(first), called);
+
+        assertTrue(second.mayGoOn(call + CoreTurns.RESERVED_NANOS), "the calls have ended");
+        assertTrue(first.mayGoOn(call + CoreTurns.RESERVED_NANOS));
+    }
+
+    @Test
+    void shortCallsNeverStopLongWorkOnTheOnlyCore() {
+        turns.noteShortCall(LONG);
+        assertTrue(a.mayGoOn(LONG));
+        assertTrue(a.mayGoOn(LONG + TURN));
     }
 
     @Test

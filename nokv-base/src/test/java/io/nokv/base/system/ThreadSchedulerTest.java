@@ -111,29 +111,6 @@ class ThreadSchedulerTest {
     }
 
     @Test
-    void whatOthersWaitForRunsAtNormalPriority() {
-        AtomicBoolean lowered = new AtomicBoolean();
-        try (ThreadScheduler lowering = new ThreadScheduler(1, () -> lowered.set(true))) {
-            Promise<List<Boolean>> virtual = lowering.promise();
-            Promise<String> failure = lowering.promise();
-            lowering.executeLong("long", () -> {
-                boolean before = lowering.atNormalPriority("short", () -> Thread.currentThread().isVirtual());
-                while (!lowered.get()) {
-                    lowering.makeWay();
-                }
-                virtual.complete(List.of(before,
-                        lowering.atNormalPriority("short", () -> Thread.currentThread().isVirtual())));
-                failure.complete(
-                        assertThrows(IllegalStateException.class, () -> lowering.atNormalPriority("failing", () -> {
-                            throw new IllegalStateException("bad");
-                        })).getMessage());
-            });
-            assertEquals(List.of(false, true), virtual.await());
-            assertEquals("bad", failure.await());
-        }
-    }
-
-    @Test
     void aFailedJobFailsItsPromise() {
         Promise<String> job = scheduler.offload("job", () -> {
             throw new IllegalArgumentException("bad");

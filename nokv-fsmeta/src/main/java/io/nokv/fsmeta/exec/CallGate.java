@@ -26,6 +26,7 @@ final class CallGate {
         if (closed.get()) {
             throw new NamespaceException(Reason.CLOSED, "the namespace is closed");
         }
+        parts.ports.scheduler().noteCall();
         try {
             return action.get();
         } catch (NokvException e) {

@@ -106,10 +106,7 @@ final class SegmentIngestion {
         }
         tables.append(versions);
         if (!longValues.isEmpty()) {
-            scheduler.atNormalPriority("resolve-segments", () -> {
-                host.write(longValues);
-                return true;
-            });
+            host.write(longValues);
         }
     }
 }

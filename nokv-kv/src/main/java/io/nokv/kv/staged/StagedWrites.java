@@ -123,7 +123,7 @@ public final class StagedWrites {
 
     /** The reserved segments already block new writers, so the validation needs no latches. */
     private Prewrite.Outcome store(StageRequest request, List<Segment> reserved, SegmentSink sink) {
-        atNormalPriority(host::awaitWriters);
+        host.awaitWriters();
         Prewrite.Outcome.Locked locked = lockOn(request.mutations(), request.startTs());
         if (locked != null) {
             return locked;
@@ -145,17 +145,10 @@ public final class StagedWrites {
         }
         host.requireHistory(request.readTs(), Mutation.keysOf(request.mutations()));
         if (!batch.isEmpty()) {
-            atNormalPriority(() -> sink.write(batch, request.mutations().size(),
-                    () -> reserved.forEach(segment -> segment.buffered = null)));
+            sink.write(batch, request.mutations().size(),
+                    () -> reserved.forEach(segment -> segment.buffered = null));
         }
         return new Prewrite.Outcome.Prewritten();
-    }
-
-    private void atNormalPriority(Runnable work) {
-        scheduler.atNormalPriority("staged-writes", () -> {
-            work.run();
-            return true;
-        });
     }
 
     /** Returns the first of the mutations' keys that a segment locks, or null. A writer calls this under its latches, before it reads any version. */
@@ -281,26 +274,24 @@ public final class StagedWrites {
     /** Resolves the first segments of a decided transaction within {@code range}. Returns false if there were none. */
     private boolean resolveBatch(SegmentGroup group, KeyRange range) {
         Timestamp commitTs = group.commitTs();
-        return scheduler.atNormalPriority("resolve-segments", () -> {
-            if (commitTs != null) {
-                // A commit with an earlier timestamp must meet the segment, and not the versions that replace it.
-                host.awaitSequenced(commitTs);
+        if (commitTs != null) {
+            // A commit with an earlier timestamp must meet the segment, and not the versions that replace it.
+            host.awaitSequenced(commitTs);
+        }
+        resolving.acquire();
+        try {
+            List<Segment> segments = group.stored(range,
+                    commitTs == null ? ABORTED_PER_BATCH : COMMITTED_PER_BATCH);
+            WriteBatch batch = new WriteBatch();
+            segments.forEach(segment -> resolve(segment, commitTs, batch));
+            if (!batch.isEmpty()) {
+                host.write(batch);
             }
-            resolving.acquire();
-            try {
-                List<Segment> segments = group.stored(range,
-                        commitTs == null ? ABORTED_PER_BATCH : COMMITTED_PER_BATCH);
-                WriteBatch batch = new WriteBatch();
-                segments.forEach(segment -> resolve(segment, commitTs, batch));
-                if (!batch.isEmpty()) {
-                    host.write(batch);
-                }
-                index.remove(segments);
-                return !segments.isEmpty();
-            } finally {
-                resolving.release();
-            }
-        });
+            index.remove(segments);
+            return !segments.isEmpty();
+        } finally {
+            resolving.release();
+        }
     }
 
     private void resolve(Segment segment, @Nullable Timestamp commitTs, WriteBatch batch) {

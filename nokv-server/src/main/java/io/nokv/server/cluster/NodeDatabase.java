@@ -62,7 +62,6 @@ import io.nokv.server.http.StatsGroup;
 import io.nokv.server.metrics.ClusterMetrics;
 import io.nokv.server.metrics.StoreMetrics;
 import io.nokv.server.peer.NodePortGuard;
-import io.nokv.server.posix.ThreadPriority;
 import io.nokv.server.supervisor.ClientAddresses;
 import io.nokv.server.supervisor.OpenDatabase;
 import io.nokv.server.supervisor.ServerSupervisor;
@@ -164,8 +163,7 @@ final class NodeDatabase implements OpenDatabase {
         Path directory = server.directory().toAbsolutePath().normalize();
         Closer opened = new Closer();
         try {
-            ThreadScheduler scheduler = new ThreadScheduler(Runtime.getRuntime().availableProcessors(),
-                    ThreadPriority::lower);
+            ThreadScheduler scheduler = new ThreadScheduler();
             opened.register(scheduler);
             AdmissionQueue admission = new AdmissionQueue(clock, scheduler);
             Ports ports = new Ports(clock, new SystemEntropy(), scheduler,

@@ -20,7 +20,6 @@ import io.nokv.kv.postgres.LeasedStore;
 import io.nokv.lsm.Engine;
 import io.nokv.server.blobs.OpenStore;
 import io.nokv.server.config.MemoryPlan;
-import io.nokv.server.posix.ThreadPriority;
 import java.nio.file.Path;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -57,8 +56,7 @@ final class DatabaseBuilder {
 
     static Database build(String shown, Vfs files, Clock clock, Function<DatabaseBuilder, Database> steps) {
         Closer opened = new Closer();
-        ThreadScheduler scheduler = new ThreadScheduler(Runtime.getRuntime().availableProcessors(),
-                ThreadPriority::lower);
+        ThreadScheduler scheduler = new ThreadScheduler();
         opened.register(scheduler);
         return new DatabaseBuilder(shown,
                 new Ports(clock, new SystemEntropy(), scheduler, files, MemoryPlan.budgetOfProcess()),

@@ -155,7 +155,7 @@ public final class Cancellation {
     }
 
     /**
-     * Keeps the thread's priority for the first rows. Among many workers a short claim is often delayed, and would then count as long work.
+     * Takes no turn for the first rows. Among many workers a short claim is often delayed, and would then count as long work.
      *
      * @param limit regularly receives the number of rows so far, and may throw to end the execution
      */

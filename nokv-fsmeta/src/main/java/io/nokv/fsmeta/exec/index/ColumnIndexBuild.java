@@ -303,7 +303,7 @@ final class ColumnIndexBuild {
                 writes.accept(txn);
                 txn.addsData();
                 txn.requireUnchanged(Topic.SETTINGS.of(mount.mount()), snapshot.version());
-                return ports.scheduler().atNormalPriority("commit", txn::commit);
+                return txn.commit();
             }
         }
     }

@@ -138,7 +138,7 @@ final class TotalsWriter {
             throw Attempts.conflict(new CommitOutcome.Conflict(key), 1);
         }
         txn.put(key, header.encode());
-        CommitOutcome outcome = scheduler.atNormalPriority("commit", txn::commit);
+        CommitOutcome outcome = txn.commit();
         if (!(outcome instanceof CommitOutcome.Committed(long version))) {
             throw Attempts.conflict(outcome, 1);
         }
