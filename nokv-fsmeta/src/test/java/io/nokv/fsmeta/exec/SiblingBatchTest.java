@@ -30,6 +30,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -77,7 +78,11 @@ class SiblingBatchTest {
                     for (int batch = 0; batch < 2; batch++) {
                         List<Mutation> mutations = files.isEmpty() || random.nextInt(3) == 0
                                 ? randomCreates(random, directory)
-                                : random.nextInt(3) == 0 ? randomUpdates(random, files) : randomTags(random, files);
+                                : switch (random.nextInt(4)) {
+                                    case 0 -> randomUpdates(random, files);
+                                    case 1 -> randomUnlinks(random, files);
+                                    default -> randomTags(random, files);
+                                };
                         history.add(apply(txn, mutations, together));
                     }
                     txn.commit();
@@ -138,6 +143,19 @@ class SiblingBatchTest {
                             null, null));
         }
         return updates;
+    }
+
+    /** Unlinks consecutive or sparse files, and rarely one twice. */
+    private static List<Mutation> randomUnlinks(Random random, List<Entry> files) {
+        List<Mutation> unlinks = new ArrayList<>();
+        int stride = 1 + random.nextInt(4);
+        for (int at = random.nextInt(files.size()); at < files.size()
+                && unlinks.size() < 20; at += random.nextInt(30) == 0
+                        ? 0
+                        : stride) {
+            unlinks.add(new Mutation.Unlink(MOUNT, files.get(at).parent(), files.get(at).name()));
+        }
+        return unlinks;
     }
 
     private static Object apply(NamespaceTxn txn, List<Mutation> mutations, boolean together) {
@@ -205,6 +223,10 @@ class SiblingBatchTest {
             fs.namespace().changeAuthority(MOUNT, owned, SubtreeAuthority.Action.ACQUIRE, "owner", 0);
             assertFails(fs, creates(owned, 0, "d", "e", "f"), Reason.FENCED, 0);
             assertEquals(Reason.FENCED, refusal(() -> fs.namespace().transact(tags, null)));
+            assertFails(fs,
+                    Stream.of("a", "b", "c").<Mutation>map(name -> new Mutation.Unlink(MOUNT, owned, FileName.of(name)))
+                            .toList(),
+                    Reason.FENCED, 0);
         }
     }
 }

@@ -552,10 +552,9 @@ public final class ChangeSet {
                 Topic.LOCKS.announce(txn, file.mount());
             }
         }
-        CommitOutcome outcome = shared.ports.scheduler().atNormalPriority("commit",
-                () -> parts.isEmpty()
-                        ? commitUnderSettings(changed)
-                        : shared.usage.commit(txn, usage, parts, () -> commitUnderSettings(changed)));
+        CommitOutcome outcome = parts.isEmpty()
+                ? commitUnderSettings(changed)
+                : shared.usage.commit(txn, usage, parts, () -> commitUnderSettings(changed));
         if (outcome instanceof CommitOutcome.Committed(long version)) {
             committedAt = version;
             if (durability == null) {

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consecutive steps that create files in one directory, or that set extended attributes on its files. Such a batch reads the directory once and
+ * Consecutive steps that create or unlink files in one directory, or that set extended attributes on its files. Such a batch reads the directory once and
  * updates its counters once. The outcome equals that of the single steps, because a batch that is rejected is undone and repeated step by step.
  *
  * <p>Steps that change the attributes of such files, or remove their extended attributes, always run one by one. They only share a prefetch.
@@ -96,6 +96,10 @@ public final class SiblingBatch {
                 && create.inode() != null && create.inode().type() != FileType.DIRECTORY) {
             return Inodes.group(create.parent());
         }
+        if (step instanceof Mutation.Unlink unlink && unlink.parent() > 0 && Inodes.mayBeDirectory(unlink.parent())
+                && !Inodes.isTrash(unlink.parent())) {
+            return Inodes.group(unlink.parent());
+        }
         if (step instanceof Mutation.SetXattr set && set.inode() > 0 && !Inodes.mayBeDirectory(set.inode())
                 && set.name() != null && !PosixAcl.isAcl(set.name())) {
             return Inodes.group(set.inode());
@@ -121,11 +125,15 @@ public final class SiblingBatch {
         if (first.inode().inheritsGroup() && m.hasPosixDefaults() && Creation.defaultAcl(m, first.parent()) != null) {
             return null;
         }
-        return tryApply(changes, () -> create(changes, files));
+        return tryApply(changes, true, () -> create(changes, files));
     }
 
     private static @Nullable List<MutationResult> tryApply(ChangeSet changes, List<? extends Operation> batch) {
-        return tryApply(changes, () -> {
+        if (batch.getFirst() instanceof Mutation.Unlink) {
+            return tryApply(changes, false,
+                    () -> unlink(changes, batch.stream().map(Mutation.Unlink.class::cast).toList()));
+        }
+        return tryApply(changes, true, () -> {
             if (batch.getFirst() instanceof Mutation.Create first) {
                 changes.requireOutsideTrash(first.mount(), first.parent());
                 return createOfClient(changes, batch.stream().map(Mutation.Create.class::cast).toList());
@@ -135,12 +143,15 @@ public final class SiblingBatch {
     }
 
     /** Returns null if the steps must be applied one by one. The transaction is then unchanged. */
-    private static @Nullable List<MutationResult> tryApply(ChangeSet changes, Supplier<List<MutationResult>> batch) {
+    private static @Nullable List<MutationResult> tryApply(ChangeSet changes, boolean addsData,
+            Supplier<List<MutationResult>> batch) {
         ChangeSet.Mark before = changes.beginChange();
         try {
             List<MutationResult> results = batch.get();
             changes.requireNotTooLarge();
-            changes.txn.addsData();
+            if (addsData) {
+                changes.txn.addsData();
+            }
             return results;
         } catch (NamespaceException | ArithmeticException _) {
             changes.rollbackTo(before);
@@ -174,6 +185,13 @@ public final class SiblingBatch {
         MountChanges m = changes.on(first.mount());
         new AuthorityFence(m, CallContext.current().era()).admit(first);
         return CreatePrimitive.applyAll(m, files);
+    }
+
+    private static List<MutationResult> unlink(ChangeSet changes, List<Mutation.Unlink> unlinks) {
+        unlinks.forEach(MutationChecks::check);
+        MountChanges m = changes.on(unlinks.getFirst().mount());
+        new AuthorityFence(m, CallContext.current().era()).admit(unlinks.getFirst());
+        return UnlinkPrimitive.applyAll(m, unlinks);
     }
 
     private static List<MutationResult> setXattrs(ChangeSet changes, List<Mutation.SetXattr> sets) {
