@@ -74,6 +74,12 @@ public interface TableReader {
         return null;
     }
 
+    /** Works like {@link #cachedRows} for the entries of an index, which are in a key space of the table. */
+    default @Nullable CachedRows cachedEntries(StoredTable table, long space, int[] columnIds,
+            Function<int[], CachedRows.Builder> builders) {
+        return null;
+    }
+
     /** Announces scans of some ascending and disjoint ranges, so that a store on other machines sends their first entries together. */
     default void prefetch(StoredTable table, long space, List<RegionScans.RowKeys> ranges) {}
 

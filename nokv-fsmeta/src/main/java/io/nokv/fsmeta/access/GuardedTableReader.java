@@ -116,6 +116,13 @@ class GuardedTableReader<T extends TableReader> implements TableReader {
     }
 
     @Override
+    public final @Nullable CachedRows cachedEntries(StoredTable table, long space, int[] columnIds,
+            Function<int[], CachedRows.Builder> builders) {
+        requireAny(table, StoredTable.ALL);
+        return all.cachedEntries(table, space, columnIds, builders);
+    }
+
+    @Override
     public final void prefetch(StoredTable table, long space, List<RegionScans.RowKeys> ranges) {
         requireAny(table, StoredTable.ALL);
         all.prefetch(table, space, ranges);

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 /** The keys and some columns of all rows of a {@link RowSegment} at one version. The keys lack the prefix of their table. Immutable. */
 final class RowPage implements CachedRows.Page {
     private static final int OVERHEAD_BYTES = 128;
+    /** After a wrong guess, a search first tests whether the row is this near. */
+    private static final int NEAR_ROWS = 32;
 
     final long version;
     /** Whether the stored rows are so large that a merge with another page might have to be divided again. */
@@ -19,6 +21,8 @@ final class RowPage implements CachedRows.Page {
     /** The number of bytes with which all keys start, and the next four bytes of each key as a signed number in the same order. */
     private final int shared;
     private final int[] heads;
+    private final int firstHead;
+    private final int lastHead;
     private final int[] ids;
     /** Null for a column that is too wide, and for all columns of an empty page. */
     private final @Nullable Column[] columns;
@@ -35,6 +39,8 @@ final class RowPage implements CachedRows.Page {
         this.ids = new int[0];
         this.columns = new Column[0];
         Arrays.setAll(heads, row -> head(keys, offsets[row] + shared, offsets[row + 1]));
+        this.firstHead = rows == 0 ? 0 : heads[0];
+        this.lastHead = rows == 0 ? 0 : heads[rows - 1];
     }
 
     private RowPage(RowPage page, int[] ids, @Nullable Column[] columns) {
@@ -44,6 +50,8 @@ final class RowPage implements CachedRows.Page {
         this.offsets = page.offsets;
         this.shared = page.shared;
         this.heads = page.heads;
+        this.firstHead = page.firstHead;
+        this.lastHead = page.lastHead;
         this.ids = ids;
         this.columns = columns;
     }
@@ -121,8 +129,12 @@ final class RowPage implements CachedRows.Page {
         }
         int head = head(key, prefixBytes + shared, key.length);
         int low = 0;
-        for (int high = rows(); low < high;) {
-            int middle = (low + high) >>> 1;
+        int guess = guess(head);
+        for (int high = rows(), probes = 0; low < high; probes++) {
+            int middle = probes > 1
+                    ? (low + high) >>> 1
+                    : Math.clamp(probes == 0 ? guess : low > guess ? guess + NEAR_ROWS : guess - NEAR_ROWS, low,
+                            high - 1);
             int order = heads[middle] != head
                     ? Integer.compare(heads[middle], head)
                     : Arrays.compareUnsigned(keys, offsets[middle], offsets[middle + 1], key, prefixBytes, key.length);
@@ -135,6 +147,12 @@ final class RowPage implements CachedRows.Page {
             }
         }
         return -1 - low;
+    }
+
+    /** Returns the row that has a head if the keys are spread evenly, as numbered ones are. That saves most of a search's reads from memory. */
+    private int guess(int head) {
+        long span = (long) lastHead - firstHead;
+        return span == 0 ? 0 : Math.clamp(((long) head - firstHead) * (rows() - 1) / span, 0, rows());
     }
 
     long bytes() {

@@ -219,7 +219,13 @@ public class StoredTableReader implements TableReader {
     @Override
     public final @Nullable CachedRows cachedRows(StoredTable table, int[] columnIds,
             Function<int[], CachedRows.Builder> builders) {
-        byte[] prefix = prefix(table, table.rowSpace());
+        return cachedEntries(table, table.rowSpace(), columnIds, builders);
+    }
+
+    @Override
+    public final @Nullable CachedRows cachedEntries(StoredTable table, long space, int[] columnIds,
+            Function<int[], CachedRows.Builder> builders) {
+        byte[] prefix = prefix(table, space);
         return cache == null
                 ? null
                 : new CachedTable(cache, new CachedTable.Source(view, prefix,

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The entries of a table's key space in several ranges. A forward scan of rows turns to the column cache once it proves long. Not thread-safe. */
+/** The entries of a table's key space in several ranges. A forward scan turns to the column cache once it proves long. Not thread-safe. */
 final class RangeCursor implements CachedRows.Cursor {
     private final Execution x;
     private final StoredScan scan;
@@ -19,6 +19,8 @@ final class RangeCursor implements CachedRows.Cursor {
     private final boolean reverse;
     /** Null if the caller needs the stored values. */
     private final @Nullable ScanState state;
+    /** Null unless this scans a secondary index forward. */
+    private final @Nullable ScanState ofIndex;
     private boolean isAhead;
     private boolean isLong;
     private int opened;
@@ -36,6 +38,7 @@ final class RangeCursor implements CachedRows.Cursor {
         this.reverse = reverse;
         this.ranges = reverse ? ranges.reversed() : ranges;
         this.state = reverse || !scan.isPrimary() ? null : state;
+        this.ofIndex = reverse || scan.isPrimary() ? null : scan.state(x);
     }
 
     /** Marks this cursor as one of a batch, whose consumer counts the examined rows. */
@@ -74,6 +77,10 @@ final class RangeCursor implements CachedRows.Cursor {
     private void open(PathRange range) {
         CachedRows rows = state == null ? null : state.cache(reader);
         cached = rows == null ? null : rows.scan(range.from(), range.to(), isLong);
+        if (ofIndex != null) {
+            ofIndex.addIndexCost(ReadCost.LOCAL_REQUEST);
+            cached = ofIndex.scanIndex(reader, range.from(), range.to());
+        }
         current = cached != null
                 ? cached
                 : reader.scan(scan.stored, scan.space, range.from().length == 0 ? null : range.from(), range.to(),
@@ -87,12 +94,16 @@ final class RangeCursor implements CachedRows.Cursor {
 
     /** Counts a row of the store. Returns whether {@link #cached} replaces the cursor from this row on. */
     private boolean turnsToCache(TableReader.Cursor stored) {
-        if (cached != null || state == null) {
+        if (cached != null) {
             return false;
         }
-        state.addCost(1);
-        CachedRows rows = ++storedRows == state.freeCost ? state.cache(reader) : null;
-        cached = rows == null ? null : rows.scan(stored.key(), ranges.get(opened - 1).to(), true);
+        if (ofIndex != null && ofIndex.addIndexCost(1)) {
+            cached = ofIndex.scanIndex(reader, stored.key(), ranges.get(opened - 1).to());
+        } else if (state != null) {
+            state.addCost(1);
+            CachedRows rows = ++storedRows == state.freeCost ? state.cache(reader) : null;
+            cached = rows == null ? null : rows.scan(stored.key(), ranges.get(opened - 1).to(), true);
+        }
         if (cached != null) {
             stored.close();
         }

@@ -22,6 +22,9 @@ final class ScanState {
     private long cost;
     private @Nullable TableReader reader;
     private @Nullable CachedRows cached;
+    private long indexCost;
+    private @Nullable TableReader indexReader;
+    private @Nullable CachedRows cachedIndex;
     /** The last result of {@link #conditions}, and its arguments. An execution can bind some parameters again. */
     private PageCondition[] conditions = {};
     private @Nullable StagedFilter filter;
@@ -52,6 +55,27 @@ final class ScanState {
                     ids -> new PageBuilder(codec, ids));
         }
         return cached;
+    }
+
+    /** Counts reads of a secondary index. Returns whether they have just become as dear as those that turn to the cache. */
+    boolean addIndexCost(int entries) {
+        indexCost += entries;
+        return indexCost >= freeCost && indexCost - entries < freeCost;
+    }
+
+    /** Opens a range of a secondary index through the cache of a single server. Returns null if the reads have been cheap so far, or that is impossible. */
+    @SuppressWarnings("ReferenceEquality") // The access belongs to one instance.
+    CachedRows.@Nullable Cursor scanIndex(TableReader of, byte[] from, byte @Nullable [] to) {
+        if (indexCost < freeCost) {
+            return null;
+        }
+        if (indexReader != of) {
+            indexReader = of;
+            cachedIndex = of.cachedEntries(scan.stored, scan.space, new int[]{CachedEntries.VALUES},
+                    _ -> new CachedEntries.Values());
+        }
+        CachedRows.Cursor runs = cachedIndex == null ? null : cachedIndex.scan(from, to, false);
+        return runs == null ? null : new CachedEntries(runs);
     }
 
     /** Returns the conditions of a filter that cached runs can evaluate ahead. The parts of a divided scan share them, and thus their memos. */

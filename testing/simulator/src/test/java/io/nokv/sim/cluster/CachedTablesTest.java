@@ -179,6 +179,23 @@ final class CachedTablesTest {
         }
     }
 
+    @Test
+    void manyLookupsReadAnIndexFromTheCacheUntilItChanges() {
+        String join = "SELECT count(*), sum(t.id) FROM generate_series(0, 99) g (i), LATERAL"
+                + " (SELECT id FROM t WHERE n = 7 * g.i ORDER BY n, id LIMIT 5) t";
+        try (Server server = new Server(8 << 20, false).fill(ROWS); Server plain = new Server(0, false).fill(ROWS)) {
+            for (String change : List.of("CREATE INDEX ON t (n)", "UPDATE t SET n = 630 WHERE id < 4",
+                    "DELETE FROM t WHERE n = 560")) {
+                server.run(change);
+                plain.run(change);
+                assertEquals(plain.run(join), server.run(join), change);
+                long cached = server.warmCost(join);
+                assertTrue(2 * cached < plain.cost(join), cached + " reads against " + plain.cost(join));
+                assertEquals(plain.run(join), server.run(join), change);
+            }
+        }
+    }
+
     private static long cachedRows(List<List<Object>> plan) {
         return Pattern.compile(" cached=(\\d+)").matcher(plan.toString()).results()
                 .mapToLong(count -> Long.parseLong(count.group(1))).sum();
