@@ -6,6 +6,7 @@ import static io.nokv.sql.api.Column.Type.INTEGER;
 import static io.nokv.sql.api.Column.Type.VARBINARY;
 import static io.nokv.sql.api.Column.Type.VARCHAR;
 
+import com.google.common.hash.Hashing;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Casts;
@@ -19,8 +20,6 @@ import io.nokv.sql.typing.Resolution;
 import io.nokv.sql.typing.Resolver;
 import io.nokv.sql.typing.Signature;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -215,9 +214,9 @@ final class TextFunctions {
     }
 
     private static void bytes(FunctionTable table) {
-        table.addTotal("MD5", VARCHAR, ONE, v -> HexFormat.of().formatHex(digest("MD5", v[0])));
-        table.addTotal("MD5", VARCHAR, List.of(VARBINARY), v -> HexFormat.of().formatHex(digest("MD5", v[0])));
-        table.addTotal("SHA256", VARBINARY, List.of(VARBINARY), v -> digest("SHA-256", v[0]));
+        table.addTotal("MD5", VARCHAR, ONE, v -> HexFormat.of().formatHex(md5(bytes(v[0]))));
+        table.addTotal("MD5", VARCHAR, List.of(VARBINARY), v -> HexFormat.of().formatHex(md5(bytes(v[0]))));
+        table.addTotal("SHA256", VARBINARY, List.of(VARBINARY), v -> Hashing.sha256().hashBytes(bytes(v[0])).asBytes());
         table.addTotal("POSITION", INTEGER, List.of(VARBINARY, VARBINARY),
                 v -> Texts.position(latin1(v[0]), latin1(v[1]), 1));
         table.addTotal("ENCODE", VARCHAR, List.of(VARBINARY, VARCHAR),
@@ -232,12 +231,9 @@ final class TextFunctions {
         return new String((byte[]) bytes, StandardCharsets.ISO_8859_1);
     }
 
-    private static byte[] digest(String algorithm, Object value) {
-        try {
-            return MessageDigest.getInstance(algorithm).digest(bytes(value));
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("this Java runtime does not provide the digest algorithm " + algorithm, e);
-        }
+    @SuppressWarnings("deprecation") // SQL has this function.
+    private static byte[] md5(byte[] bytes) {
+        return Hashing.md5().hashBytes(bytes).asBytes();
     }
 
     private static String pad(String text, long length, String fill, boolean left) {

@@ -8,11 +8,12 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.RowOrder;
+import io.nokv.sql.exec.sort.PrefixSort;
 import io.nokv.sql.expr.ValueCodec;
 import io.nokv.sql.limit.RowMemory;
 import io.nokv.sql.scratch.RowLog;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +27,9 @@ public final class ExternalSort implements Operator {
     private static final long MIN_MERGE_BYTES = 1L << 20;
 
     private final Operator input;
-    private final Comparator<Object[]> order;
+    private final RowOrder order;
 
-    public ExternalSort(Operator input, Comparator<Object[]> order) {
+    public ExternalSort(Operator input, RowOrder order) {
         this.input = input;
         this.order = order;
     }
@@ -77,11 +78,7 @@ public final class ExternalSort implements Operator {
                 for (boolean more = true; more; run.clear()) {
                     try (MemoryBudget budget = x.memory().newBudget()) {
                         more = fill(run, cursor, budget);
-                        run.sort((a, b) -> {
-                            x.tick();
-                            return order.compare(a, b);
-                        });
-                        write(run);
+                        write(PrefixSort.sorted(run, order, x));
                     }
                 }
             }

@@ -83,8 +83,7 @@ public final class Sort implements Operator {
 
     private Iterator<Object[]> all(Execution x) {
         List<Object[]> rows = AllRows.of(input, x, (row, holder) -> holder.budget().charge(MemoryBudget.weight(row)));
-        rows.sort(x.cancellation().ticking(order));
-        return rows.iterator();
+        return PrefixSort.sorted(rows, order, x).iterator();
     }
 
     /** The first rows by the order, in order; of equal ones those that came first. */
