@@ -2,12 +2,10 @@ package io.nokv.jdbc;
 
 import io.nokv.base.net.Watchdog;
 import io.nokv.base.release.ProductRelease;
-import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -33,7 +31,7 @@ final class HttpExchange implements Closeable {
 
     /** Closing it ends a read of {@link #in} at once, with TLS too. */
     private final Socket socket;
-    private final InputStream in;
+    private final ResponseStream in;
     private final OutputStream out;
     private final String hostHeader;
     private boolean reusable = true;
@@ -67,7 +65,7 @@ final class HttpExchange implements Closeable {
             socket.connect(address, connectMillis);
             socket.setSoTimeout(connectMillis);
             Socket speaking = tls == null ? socket : tls.wrap(socket, host, port);
-            in = new BufferedInputStream(speaking.getInputStream(), 32 << 10);
+            in = new ResponseStream(speaking.getInputStream());
             out = speaking.getOutputStream();
         } catch (IOException e) {
             socket.close();
@@ -235,21 +233,7 @@ final class HttpExchange implements Closeable {
     }
 
     private String line() throws IOException {
-        StringBuilder out = new StringBuilder(64);
-        while (true) {
-            int c = in.read();
-            if (c < 0) {
-                throw new EOFException("the server closed the connection");
-            }
-            if (c == '\n') {
-                int end = out.length();
-                return end > 0 && out.charAt(end - 1) == '\r' ? out.substring(0, end - 1) : out.toString();
-            }
-            out.append((char) c);
-            if (out.length() > MAX_HEADER_BYTES) {
-                throw new IOException("the HTTP headers of the server's response are too long");
-            }
-        }
+        return in.line(MAX_HEADER_BYTES);
     }
 
     @Override

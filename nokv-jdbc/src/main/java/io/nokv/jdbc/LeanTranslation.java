@@ -1,5 +1,7 @@
 package io.nokv.jdbc;
 
+import io.nokv.jdbc.wire.LeanRequests;
+import io.nokv.jdbc.wire.WireReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +34,12 @@ final class LeanTranslation extends ProtobufTranslationImpl {
 
     private static int field(int number, int type) {
         return number << 3 | type;
+    }
+
+    @Override
+    public byte[] serializeRequest(Service.Request request) throws IOException {
+        byte[] lean = LeanRequests.write(request);
+        return lean == null ? super.serializeRequest(request) : lean;
     }
 
     @Override
@@ -108,7 +116,7 @@ final class LeanTranslation extends ProtobufTranslationImpl {
             }
         }
         in.leave(outer);
-        if (connectionId == null || signature == null || frame == null) {
+        if (connectionId == null || (signature == null) != (frame == null)) {
             throw NotLean.INSTANCE;
         }
         return new Service.ResultSetResponse(connectionId, statementId, ownStatement, signature, frame, updateCount,

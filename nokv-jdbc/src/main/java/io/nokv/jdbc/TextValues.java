@@ -6,6 +6,9 @@ import java.util.Locale;
 
 /** The conversions of a text column to other Java types. Each throws a RuntimeException if the text is no such value. */
 final class TextValues {
+    /** A long holds every number with this many digits. */
+    private static final int MAX_SAFE_DIGITS = 18;
+
     private TextValues() {}
 
     static boolean toBoolean(String text) {
@@ -20,8 +23,19 @@ final class TextValues {
         return new BigDecimal(text.strip());
     }
 
+    private static boolean isShortInteger(String text) {
+        int digits = 0;
+        while (digits < text.length() && text.charAt(digits) >= '0' && text.charAt(digits) <= '9') {
+            digits++;
+        }
+        return digits == text.length() && digits > 0 && digits <= MAX_SAFE_DIGITS;
+    }
+
     /** Cuts off a fraction. Throws ArithmeticException for an overflow. */
     static long toLong(String text) {
+        if (isShortInteger(text)) {
+            return Long.parseLong(text);
+        }
         BigDecimal number = toDecimal(text);
         // Rescaling a number with a huge exponent would take minutes.
         return number.abs().compareTo(BigDecimal.ONE) < 0

@@ -35,6 +35,7 @@ final class ClientConnection {
     final String principal;
     final SqlSession session;
     final RecentTexts texts = new RecentTexts();
+    final TextSignatures signatures = new TextSignatures();
     final OpenOptions options;
     final FairMutex turns;
     final MemoryPool keptFrames;

@@ -410,7 +410,9 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         if (s.prepared != prepared) {
             s.memory.setStatement(prepared.sql(), prepared, COLUMN_BYTES * prepared.columns().size());
             s.prepared = prepared;
-            s.signature = WireTypes.signature(prepared, Catalog.PUBLIC, c.options.sendsText());
+            s.signature = c.options.sendsText() && !s.isReusable && prepared.parameters().isEmpty()
+                    ? c.signatures.of(prepared, Catalog.PUBLIC)
+                    : WireTypes.signature(prepared, prepared.sql(), Catalog.PUBLIC, c.options.sendsText());
         }
         s.maxRows = Math.max(0, maxRowCount);
     }

@@ -45,7 +45,7 @@ final class WireTypes {
     }
 
     /** Rows travel as lists in the order of the columns. */
-    static Meta.Signature signature(PreparedSql prepared, String schema, boolean asText) {
+    static Meta.Signature signature(PreparedSql prepared, String sql, String schema, boolean asText) {
         List<ColumnMetaData> columns = new ArrayList<>(prepared.columns().size());
         for (Column c : prepared.columns()) {
             columns.add(column(c, columns.size(), schema, asText));
@@ -61,6 +61,6 @@ final class WireTypes {
             case CHANGE -> Meta.StatementType.UPDATE;
             case CONTROL, COMMAND -> Meta.StatementType.OTHER_DDL;
         };
-        return new EncodedSignature(columns, prepared.sql(), parameters, kind);
+        return new EncodedSignature(columns, sql, parameters, kind);
     }
 }

@@ -1,11 +1,8 @@
 package io.nokv.sql.http;
 
-import com.google.protobuf.CodedOutputStream;
+import io.nokv.jdbc.wire.WireWriter;
 import io.nokv.sql.avatica.EncodedSignature;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.apache.calcite.avatica.Meta;
 import org.apache.calcite.avatica.proto.Common;
@@ -21,177 +18,108 @@ import org.apache.calcite.avatica.remote.Service;
  * Avatica's parser.
  */
 final class LeanFrames {
-    private static final byte[] FETCH_NAME = Responses.FetchResponse.class.getName().getBytes(StandardCharsets.UTF_8);
-    private static final byte[] EXECUTE_NAME = Responses.ExecuteResponse.class.getName()
-            .getBytes(StandardCharsets.UTF_8);
-
-    /** Cells of the row being written, in the form in which their size is known. */
-    private Object[] cells = new Object[16];
-    private int[] sizes = new int[16];
-
     private LeanFrames() {}
 
-    /** Whether every result of it has rows. */
+    /** Whether every result of it has rows, or only a count. */
     static boolean suits(Service.ExecuteResponse response) {
         if (response.missingStatement || response.results == null || response.rpcMetadata != null) {
             return false;
         }
         for (Service.ResultSetResponse r : response.results) {
-            if (r.firstFrame == null || r.signature == null || r.rpcMetadata != null) {
+            if ((r.firstFrame == null) != (r.signature == null) || r.rpcMetadata != null) {
                 return false;
             }
         }
         return true;
     }
 
-    static byte[] encode(Service.FetchResponse response) throws IOException {
-        byte[] frame = new LeanFrames().frame(response.frame);
-        return wire(FETCH_NAME, out -> out.writeByteArray(1, frame));
+    static byte[] encode(Service.FetchResponse response) {
+        WireWriter out = new WireWriter();
+        int message = out.beginEnvelope(Responses.FetchResponse.class);
+        frame(out, 1, response.frame);
+        out.end(message);
+        return out.toBytes();
     }
 
-    static byte[] encode(Service.ExecuteResponse response) throws IOException {
-        return wire(EXECUTE_NAME, out -> {
-            for (Service.ResultSetResponse r : response.results) {
-                out.writeByteArray(1, result(r));
+    static byte[] encode(Service.ExecuteResponse response) {
+        WireWriter out = new WireWriter();
+        int message = out.beginEnvelope(Responses.ExecuteResponse.class);
+        for (Service.ResultSetResponse r : response.results) {
+            int result = out.begin(1);
+            out.text(1, r.connectionId);
+            out.varint(2, Integer.toUnsignedLong(r.statementId));
+            out.varint(3, r.ownStatement ? 1 : 0);
+            if (r.firstFrame != null) {
+                out.bytes(4, EncodedSignature.bytesOf(r.signature));
+                frame(out, 5, r.firstFrame);
             }
-        });
-    }
-
-    private interface Body {
-        void write(CodedOutputStream out) throws IOException;
-    }
-
-    private static byte[] message(int sizeHint, Body body) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(sizeHint);
-        CodedOutputStream out = CodedOutputStream.newInstance(bytes, Math.min(sizeHint, 4_096));
-        body.write(out);
-        out.flush();
-        return bytes.toByteArray();
-    }
-
-    private static byte[] wire(byte[] name, Body body) throws IOException {
-        byte[] wrapped = message(256, body);
-        return message(wrapped.length + 96, out -> {
-            out.writeByteArray(1, name);
-            out.writeByteArray(2, wrapped);
-        });
-    }
-
-    private static byte[] result(Service.ResultSetResponse r) throws IOException {
-        byte[] frame = new LeanFrames().frame(r.firstFrame);
-        byte[] signature = EncodedSignature.bytesOf(r.signature);
-        return message(frame.length + signature.length + 96, out -> {
-            out.writeString(1, r.connectionId);
-            out.writeUInt32(2, r.statementId);
-            out.writeBool(3, r.ownStatement);
-            out.writeByteArray(4, signature);
-            out.writeByteArray(5, frame);
-            out.writeUInt64(6, r.updateCount);
-        });
-    }
-
-    private byte[] frame(Meta.Frame frame) throws IOException {
-        boolean few = frame.rows instanceof List<?> rows && rows.size() <= 1;
-        return message(few ? 256 : 4_096, out -> {
-            out.writeUInt64(1, frame.offset);
-            out.writeBool(2, frame.done);
-            for (Object row : frame.rows) {
-                row(out, (List<?>) row);
-            }
-        });
-    }
-
-    private void row(CodedOutputStream out, List<?> row) throws IOException {
-        int columns = row.size();
-        if (cells.length < columns) {
-            cells = new Object[columns];
-            sizes = new int[columns];
+            out.varint(6, r.updateCount);
+            out.end(result);
         }
-        int rowSize = 0;
-        for (int i = 0; i < columns; i++) {
-            Object cell = sized(row.get(i));
-            int size = valueSize(cell);
-            int column = 1 + CodedOutputStream.computeUInt32SizeNoTag(size) + size;
-            cells[i] = cell;
-            sizes[i] = size;
-            rowSize += 1 + CodedOutputStream.computeUInt32SizeNoTag(column) + column;
+        out.end(message);
+        return out.toBytes();
+    }
+
+    private static void frame(WireWriter out, int field, Meta.Frame frame) {
+        int message = out.begin(field);
+        out.varint(1, frame.offset);
+        out.varint(2, frame.done ? 1 : 0);
+        for (Object row : frame.rows) {
+            row(out, (List<?>) row);
         }
-        out.writeTag(3, 2);
-        out.writeUInt32NoTag(rowSize);
-        for (int i = 0; i < columns; i++) {
-            int size = sizes[i];
-            out.writeTag(1, 2);
-            out.writeUInt32NoTag(1 + CodedOutputStream.computeUInt32SizeNoTag(size) + size);
-            out.writeTag(4, 2);
-            out.writeUInt32NoTag(size);
-            value(out, cells[i]);
+        out.end(message);
+    }
+
+    private static void row(WireWriter out, List<?> cells) {
+        int row = out.begin(3);
+        for (int i = 0; i < cells.size(); i++) {
+            int column = out.begin(1);
+            int value = out.begin(4);
+            value(out, cells.get(i));
+            out.end(value);
+            out.end(column);
         }
+        out.end(row);
     }
 
-    /** Text as its bytes, so that it is encoded once. */
-    private record Text(byte[] utf8, Common.Rep rep) {}
-
-    private static Object sized(Object value) {
-        return switch (value) {
-            case String s -> new Text(s.getBytes(StandardCharsets.UTF_8), Common.Rep.STRING);
-            case BigDecimal d -> new Text(d.toString().getBytes(StandardCharsets.UTF_8), Common.Rep.BIG_DECIMAL);
-            case null, default -> value;
-        };
-    }
-
-    private static int valueSize(Object cell) {
-        return switch (cell) {
-            case null -> CodedOutputStream.computeEnumSize(1, Common.Rep.NULL_VALUE) + 2;
-            case Text t -> CodedOutputStream.computeEnumSize(1, t.rep.getNumber())
-                    + CodedOutputStream.computeByteArraySize(3, t.utf8);
-            case Integer i -> CodedOutputStream.computeEnumSize(1, Common.Rep.INTEGER_VALUE)
-                    + CodedOutputStream.computeSInt64Size(4, i);
-            case Long l -> CodedOutputStream.computeEnumSize(1, Common.Rep.LONG_VALUE)
-                    + CodedOutputStream.computeSInt64Size(4, l);
-            case Short s -> CodedOutputStream.computeEnumSize(1, Common.Rep.SHORT_VALUE)
-                    + CodedOutputStream.computeSInt64Size(4, s);
-            case Boolean _ -> CodedOutputStream.computeEnumSize(1, Common.Rep.BOOLEAN_VALUE) + 2;
-            case Double _ -> CodedOutputStream.computeEnumSize(1, Common.Rep.DOUBLE_VALUE) + 9;
-            case byte[] b -> CodedOutputStream.computeEnumSize(1, Common.Rep.BYTE_STRING_VALUE)
-                    + CodedOutputStream.computeByteArraySize(5, b);
-            default -> throw new IllegalStateException(
-                    "cannot encode a JDBC result value of class " + cell.getClass().getSimpleName());
-        };
-    }
-
-    private static void value(CodedOutputStream out, Object cell) throws IOException {
+    private static void value(WireWriter out, Object cell) {
+        if (cell instanceof String text) {
+            out.varint(1, Common.Rep.STRING_VALUE);
+            out.text(3, text);
+            return;
+        }
         switch (cell) {
             case null -> {
-                out.writeEnum(1, Common.Rep.NULL_VALUE);
-                out.writeBool(7, true);
-            }
-            case Text t -> {
-                out.writeEnum(1, t.rep.getNumber());
-                out.writeByteArray(3, t.utf8);
-            }
-            case Integer i -> {
-                out.writeEnum(1, Common.Rep.INTEGER_VALUE);
-                out.writeSInt64(4, i);
+                out.varint(1, Common.Rep.NULL_VALUE);
+                out.varint(7, 1);
             }
             case Long l -> {
-                out.writeEnum(1, Common.Rep.LONG_VALUE);
-                out.writeSInt64(4, l);
+                out.varint(1, Common.Rep.LONG_VALUE);
+                out.zigZag(4, l);
+            }
+            case Integer i -> {
+                out.varint(1, Common.Rep.INTEGER_VALUE);
+                out.zigZag(4, i);
             }
             case Short s -> {
-                out.writeEnum(1, Common.Rep.SHORT_VALUE);
-                out.writeSInt64(4, s);
+                out.varint(1, Common.Rep.SHORT_VALUE);
+                out.zigZag(4, s);
+            }
+            case BigDecimal d -> {
+                out.varint(1, Common.Rep.BIG_DECIMAL_VALUE);
+                out.text(3, d.toString());
             }
             case Boolean b -> {
-                out.writeEnum(1, Common.Rep.BOOLEAN_VALUE);
-                out.writeBool(2, b);
+                out.varint(1, Common.Rep.BOOLEAN_VALUE);
+                out.varint(2, b ? 1 : 0);
             }
             case Double d -> {
-                out.writeEnum(1, Common.Rep.DOUBLE_VALUE);
-                out.writeDouble(6, d);
+                out.varint(1, Common.Rep.DOUBLE_VALUE);
+                out.fixed64(6, d);
             }
             case byte[] b -> {
-                out.writeEnum(1, Common.Rep.BYTE_STRING_VALUE);
-                out.writeByteArray(5, b);
+                out.varint(1, Common.Rep.BYTE_STRING_VALUE);
+                out.bytes(5, b);
             }
             default -> throw new IllegalStateException(
                     "cannot encode a JDBC result value of class " + cell.getClass().getSimpleName());

@@ -1,26 +1,19 @@
 package io.nokv.sql.http;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
+import io.nokv.jdbc.wire.LeanRequests;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import org.apache.calcite.avatica.Meta;
 import org.apache.calcite.avatica.proto.Common;
 import org.apache.calcite.avatica.proto.Requests;
 import org.apache.calcite.avatica.remote.ProtobufTranslation;
 import org.apache.calcite.avatica.remote.ProtobufTranslationImpl;
 import org.apache.calcite.avatica.remote.Service;
-import org.apache.calcite.avatica.remote.TypedValue;
 
 /** Avatica's protobuf. Executions are read, and rows are written, by hand; the rest is Avatica's own translation. */
 final class ProtobufCodec implements WireCodec {
     static final ProtobufCodec INSTANCE = new ProtobufCodec();
-
-    private static final String EXECUTE = Requests.ExecuteRequest.class.getName();
 
     private static final String BATCH = Requests.ExecuteBatchRequest.class.getName();
     private static final long FIELD_BYTES = 130;
@@ -31,12 +24,8 @@ final class ProtobufCodec implements WireCodec {
 
     @Override
     public Service.Request decode(byte[] body) throws IOException {
-        CodedInputStream in = UnsafeByteOperations.unsafeWrap(body).newCodedInput();
-        in.enableAliasing(true);
-        Common.WireMessage message = Common.WireMessage.parseFrom(in);
-        return message.getName().equals(EXECUTE)
-                ? execute(message.getWrappedMessage())
-                : translation.parseRequest(body);
+        Service.Request lean = LeanRequests.read(body);
+        return lean != null ? lean : translation.parseRequest(body);
     }
 
     /** A parameter takes a few bytes on the wire, and several objects on the heap. */
@@ -67,20 +56,6 @@ final class ProtobufCodec implements WireCodec {
             }
         }
         return count;
-    }
-
-    private static Service.Request execute(ByteString bytes) throws IOException {
-        Requests.ExecuteRequest message = Requests.ExecuteRequest.parseFrom(bytes);
-        List<TypedValue> values = new ArrayList<>(message.getParameterValuesCount());
-        for (Common.TypedValue value : message.getParameterValuesList()) {
-            values.add(value.getImplicitlyNull() ? null : TypedValue.fromProto(value));
-        }
-        Common.StatementHandle handle = message.getStatementHandle();
-        Meta.Signature text = handle.hasSignature()
-                ? new Meta.Signature(List.of(), handle.getSignature().getSql(), List.of(), Map.of(), null, null)
-                : null;
-        return new Service.ExecuteRequest(new Meta.StatementHandle(handle.getConnectionId(), handle.getId(), text),
-                values, message.getFirstFrameMaxSize());
     }
 
     @Override

@@ -80,10 +80,10 @@ class LayersTest {
     }
 
     @Test
-    void sqlUsesOnlyTheLexerOfTheDriver() {
+    void sqlUsesOnlyTheLexerAndTheWireFormatOfTheDriver() {
         assertEquals(List.of(), arrows((from, to) -> House.isIn(from.getPackageName(), "io.nokv.sql")
                 && House.isIn(to.getPackageName(), "io.nokv.jdbc")
-                && !to.getPackageName().equals("io.nokv.jdbc.lexer")));
+                && !List.of("io.nokv.jdbc.lexer", "io.nokv.jdbc.wire").contains(to.getPackageName())));
     }
 
     @Test

@@ -1,0 +1,2 @@
+/** Tests of the messages that are written and read without protobuf's objects. */
+package io.nokv.jdbc.wire;
