@@ -55,7 +55,7 @@ public final class Catalog {
     }
 
     /** Returns a root with the schemas of {@code shared}, and those of the tables that users have defined. */
-    public static CalciteSchema with(CalciteSchema shared, Collection<TableDefinition> defined,
+    public static CalciteSchema with(Map<String, CalciteSchema> shared, Collection<TableDefinition> defined,
             List<TableDefinition.Relation> returned) {
         Map<String, Map<String, Table>> schemas = new TreeMap<>();
         for (TableDefinition.Form form : TableDefinition.Form.values()) {
@@ -68,7 +68,7 @@ public final class Catalog {
         returned.forEach(relation -> schemas.computeIfAbsent(relation.form().schema(), _ -> new TreeMap<>())
                 .put(relation.table().name(), relation));
         CalciteSchema root = CalciteSchema.createRootSchema(false, false);
-        shared.getSubSchemaMap().forEach((name, schema) -> root.add(name, schema.schema));
+        shared.forEach((name, schema) -> root.add(name, schema.schema));
         schemas.forEach((name, tables) -> root.add(name, schema(tables)));
         return root;
     }
