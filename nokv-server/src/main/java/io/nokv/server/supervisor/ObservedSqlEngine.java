@@ -203,6 +203,13 @@ final class ObservedSqlEngine implements SqlEngine {
                     () -> executor.executeBatch(statement, rows, statementId, admit(timeoutMillis)));
         }
 
+        @Override
+        public long[] executeTogether(PreparedSql statement, List<List<Object>> rows, long statementId,
+                long timeoutMillis) {
+            return observed(statement.sql(), statementId,
+                    () -> executor.executeTogether(statement, rows, statementId, admit(timeoutMillis)));
+        }
+
         private <T> T observed(String sql, long statementId, Supplier<T> work) {
             long start = System.nanoTime();
             Statements.Running running = statements.begin(sql, options, this, () -> executor.cancel(statementId));

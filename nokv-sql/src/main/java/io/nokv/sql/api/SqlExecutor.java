@@ -9,6 +9,9 @@ import java.util.Map;
  * decides when a transaction begins and ends. Used by one thread at a time, except for the methods that cancel. Every error is a {@link SqlFailure}.
  */
 public interface SqlExecutor extends AutoCloseable {
+    /** For fewer rows, {@link #executeTogether} rarely saves as much as a second plan costs. */
+    int MIN_JOINED_ROWS = 16;
+
     /** Sets the source of the settings. Must be called once, before any statement. */
     void attach(SessionState state);
 
@@ -33,17 +36,14 @@ public interface SqlExecutor extends AutoCloseable {
             long timeoutMillis);
 
     /** See {@link SqlSession#executeBatch}. */
-    default long[] executeBatch(PreparedSql statement, List<List<Object>> rows, long statementId, long timeoutMillis) {
-        long[] counts = new long[rows.size()];
-        for (int i = 0; i < counts.length; i++) {
-            try (SqlResult result = execute(statement, rows.get(i), statementId, 0, timeoutMillis)) {
-                counts[i] = result.updateCount();
-            } catch (SqlFailure e) {
-                throw e.inBatchRow(i);
-            }
-        }
-        return counts;
-    }
+    long[] executeBatch(PreparedSql statement, List<List<Object>> rows, long statementId, long timeoutMillis);
+
+    /**
+     * Executes a change for the first rows of parameters as one statement of the open transaction, with the results of single executions. Returns the
+     * counts of these rows. Returns none, and has changed nothing, if the statement does not allow that or a row is rejected. Only a cancellation, a
+     * lock timeout or a deadlock is thrown.
+     */
+    long[] executeTogether(PreparedSql statement, List<List<Object>> rows, long statementId, long timeoutMillis);
 
     /**
      * Works like {@link #executeBatch} for some rows of a COPY. The references within the table wait for {@link #checkConstraints}.

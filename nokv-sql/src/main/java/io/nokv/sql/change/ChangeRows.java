@@ -81,6 +81,16 @@ final class ChangeRows {
         return execution.views().tables(null, execution);
     }
 
+    /** Returns whether the rows are those of a batch, which must be applied in their order. */
+    boolean areOfBatch() {
+        return BatchPortion.of(execution) != null;
+    }
+
+    /** See {@link BatchPortion#skipped}. */
+    void skipped(int number) {
+        BatchPortion.skipped(execution, number);
+    }
+
     FollowedRows followedRows() {
         return new FollowedRows(execution);
     }

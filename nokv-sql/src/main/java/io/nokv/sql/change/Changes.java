@@ -116,6 +116,9 @@ public final class Changes {
                     throw affectedTwice();
                 }
                 (isNew ? inserted : updated).set(number, applies);
+                if (!applies) {
+                    BatchPortion.skipped(execution, number);
+                }
             }
         }
         return apply.applyAsLong(change, new ChangeRows(change, rows, inserted::get, 0, 0, execution))

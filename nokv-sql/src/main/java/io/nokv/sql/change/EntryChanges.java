@@ -75,9 +75,11 @@ final class EntryChanges {
         }
         try (tagged) {
             portions.run(() -> {
-                if (rows.size() > 1 && change.verb() == Change.Verb.DELETE) {
+                boolean mayReorder = rows.size() > 1 && !rows.areOfBatch();
+                if (mayReorder && change.verb() == Change.Verb.DELETE) {
                     EntryOrder.childrenFirst(rows, this::apply);
-                } else if (rows.size() > 1 && rows.gives("path")) {
+                } else if (mayReorder && rows.gives("path")
+                        && (change.verb() != Change.Verb.INSERT || rows.gives("type"))) {
                     EntryOrder.directoriesFirst(rows, change.verb() == Change.Verb.INSERT, this::apply);
                 } else if (change.patchesXattrs()) {
                     patchXattrs();
@@ -148,6 +150,7 @@ final class EntryChanges {
                     : portions.applyNow(mutation);
             if (result == null) {
                 count--;
+                rows.skipped(number);
                 return;
             }
             if (xattrs != null) {

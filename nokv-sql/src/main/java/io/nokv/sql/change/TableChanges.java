@@ -108,14 +108,19 @@ final class TableChanges {
         int[] given = positions(change);
         List<int[]> ofActions = new ArrayList<>(0);
         change.actions().forEach(action -> ofActions.add(positions(action.change())));
-        for (Object[] row = rows.next(); row != null; row = rows.next()) {
+        int number = 0;
+        for (Object[] row = rows.next(); row != null; row = rows.next(), number++) {
             execution.tick();
             if (returned.areWanted()) {
                 List<Object> source = Arrays.asList(row);
                 returned.readJoinedColumnsWith(_ -> change.joinedColumns(source));
             }
             if (change.verb() == Change.Verb.INSERT) {
+                long before = count;
                 insert(row, 0, given);
+                if (count == before) {
+                    BatchPortion.skipped(execution, number);
+                }
             } else if (change.verb() == Change.Verb.MERGE) {
                 if (row[row.length - 1] instanceof Number action) {
                     merge(row, change.actions().get(action.intValue()), ofActions.get(action.intValue()));

@@ -29,7 +29,6 @@ import io.nokv.sql.change.UserChanges;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
-import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.expr.ParameterValues;
 import io.nokv.sql.expr.RelativeTimes;
@@ -45,7 +44,6 @@ import io.nokv.sql.pgcatalog.JdbcCatalog;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.temp.TempSchema;
 import io.nokv.sql.type.Dialect;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -72,11 +70,8 @@ import org.jspecify.annotations.Nullable;
  * view, and has neither row. Result b was buffered before the second INSERT, and has only row 1.
  */
 final class SessionExecutor implements SqlExecutor {
-    /** A larger batch is converted and inserted row by row. */
-    private static final long MAX_BOUND_BATCH_BYTES = 4L << 20;
-
-    /** The beginnings of the SQLSTATEs of cancellations, lock timeouts and deadlocks, after which a batch is not run again. */
-    private static final List<String> NOT_REPEATED_STATES = List.of("57", "55P03", "40P01");
+    /** The rows of a batch that run one by one before the next attempt to join them. */
+    private static final int SINGLE_ROWS = 128;
 
     private final NokvSqlEngine engine;
     private final LocalNamespace namespace;
@@ -84,10 +79,12 @@ final class SessionExecutor implements SqlExecutor {
     private final ActiveStatements active;
     private final SessionTransaction transaction;
     private final SessionChanges changes;
+    private final SessionBatches batches;
     private final SessionPlans plans;
     private final SharedPlans sharedPlans;
     private final TempCommands tempCommands;
     private boolean inBatch;
+    private boolean copies;
     /** Whether the next execution is a later row of a batch. All its rows start from one version. */
     private boolean continuesBatch;
     /** The scope of the last preparation, or of the last execution in a batch. */
@@ -111,6 +108,7 @@ final class SessionExecutor implements SqlExecutor {
         this.plans = new SessionPlans(context);
         this.sharedPlans = new SharedPlans(context, plans);
         this.changes = new SessionChanges(context, plans);
+        this.batches = new SessionBatches(context, plans, changes, this::bind);
         this.tempCommands = new TempCommands(context.temporary, plans);
     }
 
@@ -239,12 +237,28 @@ final class SessionExecutor implements SqlExecutor {
     public long[] executeBatch(PreparedSql statement, List<List<Object>> rows, long statementId, long timeoutMillis) {
         inBatch = true;
         try {
-            long[] counts = statement instanceof Prepared prepared && rows.size() > 1 && transaction.inBlock()
-                    ? inScope(prepared, () -> insertAll(prepared, rows, statementId, timeoutMillis))
-                    : null;
-            return counts != null
-                    ? counts
-                    : SqlExecutor.super.executeBatch(statement, rows, statementId, timeoutMillis);
+            long[] counts = new long[rows.size()];
+            int done = 0;
+            // A statement may read rows that it then leaves to the next one, and a rejected one has read all in vain. The window bounds that work.
+            for (int window = counts.length; done < counts.length;) {
+                int end = Math.min(counts.length, done + window);
+                try {
+                    long[] together = executeTogether(statement, rows.subList(done, end), statementId, timeoutMillis);
+                    System.arraycopy(together, 0, counts, done, together.length);
+                    done += together.length;
+                    window = Math.max(SINGLE_ROWS, 2 * together.length);
+                    for (int left = together.length < MIN_JOINED_ROWS ? SINGLE_ROWS : 0; left > 0
+                            && done < end; left--) {
+                        try (SqlResult result = execute(statement, rows.get(done), statementId, 0, timeoutMillis)) {
+                            counts[done] = result.updateCount();
+                        }
+                        done++;
+                    }
+                } catch (SqlFailure e) {
+                    throw e.inBatchRow(done);
+                }
+            }
+            return counts;
         } finally {
             inBatch = false;
             continuesBatch = false;
@@ -252,58 +266,32 @@ final class SessionExecutor implements SqlExecutor {
     }
 
     @Override
+    public long[] executeTogether(PreparedSql statement, List<List<Object>> rows, long statementId,
+            long timeoutMillis) {
+        requireOpen();
+        if (!(statement instanceof Prepared prepared) || !transaction.inBlock()
+                || !SessionBatches.canJoin(prepared.plan(), rows.size(), copies)) {
+            return new long[0];
+        }
+        return inScope(prepared, () -> {
+            translated(() -> context.beginStatement(continuesBatch));
+            continuesBatch = inBatch;
+            return batches.execute(prepared, rows, copies, statementId, timeoutMillis);
+        });
+    }
+
+    @Override
     public long[] copy(PreparedSql insert, List<List<Object>> rows, boolean continues, long statementId,
             long timeoutMillis) {
         continuesBatch = continues;
+        copies = true;
         transaction.pendingChecks.setCopying(true);
         try {
             return executeBatch(insert, rows, statementId, timeoutMillis);
         } finally {
+            copies = false;
             transaction.pendingChecks.setCopying(false);
         }
-    }
-
-    /**
-     * Inserts a batch into a temporary or permanent table as one statement. Returns null, and has changed nothing, if the statement is of another
-     * kind or a row is rejected. Running the rows one by one then finds that row.
-     */
-    private long @Nullable [] insertAll(Prepared prepared, List<List<Object>> rows, long statementId,
-            long timeoutMillis) {
-        if (prepared.plan().parts().size() != 1 || !prepared.plan().parts().getFirst().isPlainInsert()) {
-            return null;
-        }
-        requireOpen();
-        long[] counts = new long[rows.size()];
-        try {
-            context.beginStatement(continuesBatch);
-            continuesBatch = true;
-            long count = plans.run(prepared, rows, each -> bind(rows.getFirst(), each.plan()),
-                    each -> insertBound(each.plan(), rows, statementId, timeoutMillis)).updateCount();
-            Arrays.fill(counts, count / rows.size());
-            return count == 0 ? null : counts;
-        } catch (RuntimeException | AssertionError | StackOverflowError e) {
-            SqlFailure failure = SqlErrors.of(e);
-            if (NOT_REPEATED_STATES.stream().anyMatch(failure.sqlState()::startsWith)) {
-                throw failure.inBatchRow(0);
-            }
-            return null;
-        }
-    }
-
-    /** Inserts no row if the batch is too large. */
-    private SqlResult insertBound(PlannedStatement plan, List<List<Object>> rows, long statementId,
-            long timeoutMillis) {
-        List<Object[]> parameters = new ArrayList<>(rows.size());
-        long bytes = 0;
-        for (List<Object> row : rows) {
-            parameters.add(bind(row, plan));
-            bytes += MemoryBudget.weight(parameters.getLast());
-            if (bytes > MAX_BOUND_BATCH_BYTES) {
-                return new UpdateResult(0);
-            }
-        }
-        Run run = new Run(plan.forEachRow(parameters), parameters.getFirst().clone(), statementId, 0, timeoutMillis);
-        return StatementTime.limit(engine.ports().clock(), timeoutMillis, () -> changes.change(run));
     }
 
     /** @param rows the parameters; several lists only for the rows of a shared INSERT */

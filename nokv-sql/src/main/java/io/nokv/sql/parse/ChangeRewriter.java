@@ -39,9 +39,13 @@ public final class ChangeRewriter {
      */
     public record Rewritten(SqlNode query, Change change, GivenRows rows) {}
 
-    /** Fails with 0A000 for a statement that is neither a query nor a change, and with 42501 for what cannot be changed. */
+    /**
+     * Fails with 0A000 for a statement that is neither a query nor a change, and with 42501 for what cannot be changed.
+     *
+     * @param isOfBatch whether the statement has a {@link BatchKey}, and its parameters are {@linkplain BatchRewriter arrays}
+     */
     public static Rewritten rewrite(ParsedStatement.Planned parsed, RelationResolver relations,
-            List<Column.Type> declared) {
+            List<Column.Type> declared, boolean isOfBatch) {
         SqlNode tree = parsed.tree();
         SqlNode body = body(tree);
         if (!body.isA(SqlKind.DML)) {
@@ -54,7 +58,9 @@ public final class ChangeRewriter {
                     null);
         }
         UnaryOperator<SqlNode> rewriter = query -> new TreeRewriter(declared, relations).rewrite(relations
-                .resolve(withBody(tree, query)));
+                .resolve(isOfBatch
+                        ? new BatchRewriter(parsed.parameters().length()).rewrite(query, body instanceof SqlInsert)
+                        : withBody(tree, query)));
         ChangeTarget target = new ChangeTarget(body, relations);
         target.unqualify(body);
         target.allow(parsed.clauses().overriding());

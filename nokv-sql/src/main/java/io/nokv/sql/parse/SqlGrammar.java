@@ -15,6 +15,7 @@ import io.nokv.sql.typing.ViewAlias;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import org.apache.calcite.config.CalciteConnectionConfigImpl;
@@ -47,8 +48,14 @@ import org.apache.calcite.sql.validate.SqlValidatorScope;
 
 /** Calcite's validator and catalog as this engine wants them. */
 public final class SqlGrammar {
+    private static final CalciteConnectionConfigImpl CASE_INSENSITIVE = new CalciteConnectionConfigImpl(
+            new Properties())
+            .set(CalciteConnectionProperty.CASE_SENSITIVE, "false");
+
     private final RelDataTypeFactory types;
     private final CalciteCatalogReader catalog;
+    /** The built-in schemas. Calcite would sort and copy them for each request. */
+    private final Map<String, CalciteSchema> builtIn;
 
     public SqlGrammar() {
         this(Dialect.POSTGRESQL);
@@ -63,13 +70,15 @@ public final class SqlGrammar {
                             + "the class path");
         }
         CalciteSchema root = Catalog.forCalcite(FunctionOperator::of);
+        this.builtIn = root.getSubSchemaMap();
         this.catalog = reader(root);
     }
 
     private SqlGrammar(SqlGrammar shared, Collection<TableDefinition> defined,
             List<TableDefinition.Relation> returned) {
         this.types = shared.types;
-        this.catalog = reader(Catalog.with(shared.catalog.getRootSchema(), defined, returned));
+        this.builtIn = shared.builtIn;
+        this.catalog = reader(Catalog.with(builtIn, defined, returned));
     }
 
     /** Returns a grammar whose catalog also has these tables, and these results of changes in WITH. */
@@ -78,10 +87,7 @@ public final class SqlGrammar {
     }
 
     private CalciteCatalogReader reader(CalciteSchema root) {
-        Properties properties = new Properties();
-        properties.setProperty(CalciteConnectionProperty.CASE_SENSITIVE.camelName(), "false");
-        return new CalciteCatalogReader(root, List.of(Catalog.SCHEMA), types,
-                new CalciteConnectionConfigImpl(properties));
+        return new CalciteCatalogReader(root, List.of(Catalog.SCHEMA), types, CASE_INSENSITIVE);
     }
 
     public RelDataTypeFactory types() {

@@ -60,13 +60,19 @@ public record PlannedStatement(String sql, List<Column> columns, List<Column.Typ
     /** Returns an INSERT of the rows that this one computes for each array of parameters. Its query must read no table. */
     public PlannedStatement forEachRow(List<Object[]> rows) {
         ChangePart one = parts.getFirst();
-        Operator all = RowOperators.unionAll(rows.stream().<Operator>map(values -> execution -> {
+        return withQuery(RowOperators.unionAll(rows.stream().<Operator>map(values -> execution -> {
             System.arraycopy(values, 0, execution.parameters(), 0, values.length);
             return one.query().open(execution);
-        }).toList());
+        }).toList()));
+    }
+
+    /** Returns a change without WITH that takes its rows from another query. */
+    public PlannedStatement withQuery(Operator all) {
+        ChangePart one = parts.getFirst();
         return new PlannedStatement(sql, columns, parameters, all, outerSlots, change, brief, locks, claims, publishes,
                 isVolatile, callsOnDemand, usesPaths, cheap, readsOnlyTables, fragments,
-                List.of(new ChangePart(change, all, one.returning(), one.checks(), one.isPlainInsert(), true, null)),
+                List.of(new ChangePart(change, all, one.returning(), one.checks(), one.isPlainInsert(), one.batchKey(),
+                        true, null)),
                 padded);
     }
 

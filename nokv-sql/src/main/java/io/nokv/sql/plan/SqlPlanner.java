@@ -5,6 +5,7 @@ import io.nokv.base.port.Clock;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TableFunction;
+import io.nokv.sql.change.BatchPortion;
 import io.nokv.sql.change.ChangePart;
 import io.nokv.sql.change.Changes;
 import io.nokv.sql.error.SqlErrors;
@@ -19,6 +20,8 @@ import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.mount.MountScope;
 import io.nokv.sql.parameter.ParameterValidator;
+import io.nokv.sql.parse.BatchKey;
+import io.nokv.sql.parse.BatchRewriter;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.parse.ChangeInWith;
 import io.nokv.sql.parse.ChangeRewriter;
@@ -287,7 +290,9 @@ public final class SqlPlanner {
 
         private Part part(ParsedStatement.Planned parsed, @Nullable String name) {
             boolean isPlainInsert = ChangeRewriter.insertsPlainValues(parsed);
-            ChangeRewriter.Rewritten rewritten = ChangeRewriter.rewrite(parsed, relations, declared);
+            BatchKey batchKey = name == null ? BatchKey.of(parsed, relations) : null;
+            boolean isOfBatch = batchKey != null && sql.startsWith(BatchRewriter.PREFIX);
+            ChangeRewriter.Rewritten rewritten = ChangeRewriter.rewrite(parsed, relations, declared, isOfBatch);
             Converted rows = planned(rewritten);
             Operator query = rows.plan.operator();
             Change change = rewritten.change();
@@ -303,8 +308,10 @@ public final class SqlPlanner {
             }
             Operator checks = checks(change);
             if (parsed.returning() == null) {
-                return new Part(name, new ChangePart(change, query, null, checks,
-                        isPlainInsert && change.table() == null, name == null, null), rows, List.of(), rows.brief);
+                return new Part(name,
+                        new ChangePart(change, isOfBatch ? BatchPortion.inOrder(change, query) : query, null, checks,
+                                isPlainInsert && change.table() == null && !isOfBatch, batchKey, name == null, null),
+                        rows, List.of(), rows.brief);
             }
             int count = parsed.parameters().length();
             List<Column.Type> joined = rows.type == null
@@ -318,8 +325,8 @@ public final class SqlPlanner {
             List<Column> columns = columns(row, parsed.returning());
             return new Part(name, name == null
                     ? new ChangePart(change, query, ResultColumns.conform(row.plan.operator(), columns, row.type),
-                            checks, false, true, null)
-                    : new ChangePart(change, query, row.plan.operator(), checks, false, false,
+                            checks, false, null, true, null)
+                    : new ChangePart(change, query, row.plan.operator(), checks, false, null, false,
                             TableDefinition.Relation.returned(name.toLowerCase(Locale.ROOT),
                                     RelOptUtil.getFieldTypeList(row.type))),
                     rows, columns, rows.brief && row.isProjection);

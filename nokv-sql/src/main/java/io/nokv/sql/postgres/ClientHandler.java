@@ -16,10 +16,12 @@ import io.nokv.base.system.LocalPeer;
 import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.CommonName;
 import io.nokv.sql.api.Backend;
+import io.nokv.sql.api.SqlExecutor;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.session.Listeners;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
@@ -80,6 +82,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
     private Future<?> idleTimer;
     /** Counts the times that serving has begun, so that a timer which fires late has no effect. */
     private long claims;
+    /** The messages that are served one by one, because their batch could not run as one statement. */
+    private int singleMessages;
 
     ClientHandler(PostgresEndpoint endpoint, int process, int secret) {
         this.endpoint = endpoint;
@@ -437,7 +441,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
                     continue;
                 }
             }
-            if (!mayTakeLong && known.mayTakeLong(request)) {
+            boolean startsBatch = request instanceof Request.Bind bind && startsBatch(known, bind);
+            if (!mayTakeLong && (startsBatch || known.mayTakeLong(request))) {
                 try {
                     endpoint.scheduler().executeLong("postgres-statement", () -> serveAll(true));
                 } catch (OutOfMemoryError e) {
@@ -447,9 +452,44 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
                 }
                 return;
             }
-            serve(known, request, next == 'S');
-            drop(frame);
+            if (!startsBatch || !serveBatch(known, (Request.Bind) request)) {
+                serve(known, request, next == 'S');
+                drop(frame);
+                singleMessages = Math.max(0, singleMessages - 1);
+            }
         }
+    }
+
+    private boolean startsBatch(PostgresSession known, Request.Bind bind) {
+        return singleMessages == 0 && queued() > 2 * SqlExecutor.MIN_JOINED_ROWS && known.mayStartBatch(bind);
+    }
+
+    /** Returns false if it has served no message. */
+    private boolean serveBatch(PostgresSession known, Request.Bind first) {
+        List<Frame> frames = queuedFrames();
+        QueuedBatch batch = QueuedBatch.of(first.statement(), frames);
+        int rows = 0;
+        try {
+            rows = batch.rows().size() < SqlExecutor.MIN_JOINED_ROWS ? 0 : known.serveTogether(batch);
+        } catch (RuntimeException | Error e) {
+            // The client cannot even receive the error.
+            end(null);
+            return true;
+        }
+        int served = batch.rows().stream().limit(rows).mapToInt(QueuedBatch.Row::messages).sum();
+        frames.subList(0, served).forEach(this::drop);
+        if (rows < SqlExecutor.MIN_JOINED_ROWS) {
+            singleMessages = 3 * (batch.rows().size() - rows);
+        }
+        return served > 0;
+    }
+
+    private synchronized int queued() {
+        return queue.size();
+    }
+
+    private synchronized List<Frame> queuedFrames() {
+        return List.copyOf(queue);
     }
 
     private void serve(PostgresSession known, Request request, boolean alone) {

@@ -583,10 +583,7 @@ final class PostgresSession implements AutoCloseable {
         List<Object> values = new ArrayList<>(types.length);
         Portal portal = new Portal(statement, values, preparer.columns(statement), r.binaryResults());
         transaction.add(r.portal(), portal);
-        for (int i = 0; i < types.length; i++) {
-            values.add(ParameterReader.read(r.values().get(i), types[i], r.binary()[i], i + 1));
-        }
-        convert(values, (statement.inner() == null ? statement : statement.inner()).prepared());
+        read(r, statement, values);
         portal.charge(0);
         if (!portal.columns.isEmpty() && r.binaryResults().length > 1
                 && r.binaryResults().length != portal.columns.size()) {
@@ -594,6 +591,59 @@ final class PostgresSession implements AutoCloseable {
                     + " result formats but query has " + portal.columns.size() + " columns");
         }
         Reply.plain(out.buffer(), '2');
+    }
+
+    private void read(Request.Bind r, Statement statement, List<Object> values) {
+        int[] types = statement.types();
+        for (int i = 0; i < types.length; i++) {
+            values.add(ParameterReader.read(r.values().get(i), types[i], r.binary()[i], i + 1));
+        }
+        convert(values, (statement.inner() == null ? statement : statement.inner()).prepared());
+    }
+
+    /** Returns whether a Bind may be the first of a {@link QueuedBatch} that {@link #serveTogether} accepts. */
+    boolean mayStartBatch(Request.Bind r) {
+        return !skipping && copying == null && transaction.status() != 'E'
+                && statements.find(r.statement()) instanceof Statement statement && statement.changes()
+                && statement.columns().isEmpty() && statement.types().length > 0;
+    }
+
+    /** Serves the first executions of a batch as one statement, and returns their number. The caller serves the other messages one by one. */
+    int serveTogether(QueuedBatch batch) {
+        Statement statement = statements.get(batch.rows().getFirst().bind().statement());
+        List<List<Object>> rows = new ArrayList<>();
+        try {
+            for (QueuedBatch.Row row : batch.rows()) {
+                if (row.bind().values().size() != statement.types().length) {
+                    break;
+                }
+                List<Object> values = new ArrayList<>();
+                read(row.bind(), statement, values);
+                rows.add(values);
+            }
+        } catch (SqlFailure _) {
+            // The Bind reports it when its turn comes.
+        }
+        idle = false;
+        long[] counts;
+        try {
+            portals.close("");
+            shortWork.executes(false);
+            counts = transaction.executeTogether(statement.prepared(), rows);
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+            Reply.plain(out.buffer(), '2');
+            failUntilSync(e, statement.sql());
+            return 0;
+        }
+        for (int i = 0; i < counts.length; i++) {
+            transaction.executed();
+            Reply.plain(out.buffer(), '2');
+            if (batch.rows().get(i).isDescribed()) {
+                Reply.plain(out.buffer(), 'n');
+            }
+            Reply.complete(out.buffer(), statement.tag(counts[i]));
+        }
+        return counts.length;
     }
 
     /** Converts the values to the engine's types in place, so that Bind reports invalid input and uses the current time zone. */

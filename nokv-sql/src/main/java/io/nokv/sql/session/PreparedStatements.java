@@ -4,6 +4,7 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.limit.SessionMemory;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The prepared statements of a session by name. They outlive transactions. The unnamed statement has the empty name. */
 public final class PreparedStatements {
@@ -33,6 +34,12 @@ public final class PreparedStatements {
         SessionMemory.Charge charge = memory.newCharge();
         statement.charge(charge, name.length());
         statements.put(name, new Entry(statement, charge));
+    }
+
+    /** Returns null if there is no such statement. */
+    public @Nullable Statement find(String name) {
+        Entry entry = statements.get(name);
+        return entry == null ? null : entry.statement;
     }
 
     /** Returns a statement, or fails with 26000. */

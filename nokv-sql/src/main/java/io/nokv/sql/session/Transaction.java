@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * statement. The protocol decides what an error means: {@link #fail} aborts the transaction, and {@link #failStatement} undoes one statement.
  */
 public final class Transaction {
+    /** Statements that run together share one time limit. They could exceed a shorter one, although each alone keeps it. */
+    private static final long MIN_SHARED_TIMEOUT_MILLIS = 1_000;
+
     private enum State {
         /** Outside a transaction block. */
         DEFAULT,
@@ -244,6 +247,22 @@ public final class Transaction {
     long[] executeBatch(PreparedSql change, List<List<Object>> rows, long id, long timeoutMillis) {
         prepareFor(change, false);
         return executor.executeBatch(change, rows, id, timeout(timeoutMillis));
+    }
+
+    /** Works like {@link SqlExecutor#executeTogether}, for changes that a client has sent without waiting for their results. More statements follow. */
+    public long[] executeTogether(PreparedSql change, List<List<Object>> rows) {
+        long timeoutMillis = timeout(0);
+        if (settings.readOnly() || (timeoutMillis > 0 && timeoutMillis < MIN_SHARED_TIMEOUT_MILLIS)) {
+            return new long[0];
+        }
+        prepareFor(change, false);
+        long id = executions.newId();
+        executions.started(id, change);
+        try {
+            return executor.executeTogether(change, rows, id, timeoutMillis);
+        } finally {
+            executions.suspend();
+        }
     }
 
     private long timeout(long requestedMillis) {

@@ -13,6 +13,7 @@ import io.nokv.fsmeta.api.Authenticator;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.engine.SqlUnderTest;
 import io.nokv.sql.limit.ClientLimits;
 import io.nokv.sql.limit.SharedLimit;
@@ -24,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -441,5 +443,43 @@ class PostgresSessionTest {
             }
         }
         assertEquals(responses.getFirst(), responses.getLast());
+    }
+
+    /** Sends the executions of a batch behind a statement that waits, so that the server finds them all in its queue. */
+    private List<String> queuedBatch(String text, List<String> values) throws IOException {
+        try (SqlSession holder = sql.openSession()) {
+            sql.rows(holder, "SELECT pg_advisory_lock(1)");
+            client.send('P', "", "SELECT pg_advisory_xact_lock(1)", 0).send('B', "", "", 0, 0, 0).send('E', "", 0L);
+            client.send('P', "", text, 0);
+            for (String value : values) {
+                byte[] bytes = value.getBytes(ISO_8859_1);
+                client.send('B', "", "", 0, 1, (long) bytes.length, bytes, 0).send('D', 'P', "").send('E', "", 0L);
+            }
+            client.send('S');
+        }
+        List<String> responses = client.untilReady().stream().map(PostgresSessionTest::brief).toList();
+        return responses.subList(responses.lastIndexOf("1") + 1, responses.size());
+    }
+
+    @Test
+    void eachExecutionOfAQueuedBatchGetsItsOwnResponses() throws IOException {
+        List<String> paths = IntStream.range(0, 100).mapToObj(i -> i == 30 ? "/keep" : "/f" + (i == 70 ? 5 : i))
+                .toList();
+        List<String> skipping = new ArrayList<>();
+        List<String> failing = new ArrayList<>();
+        for (int i = 0; i < paths.size(); i++) {
+            skipping.addAll(List.of("2", "n", "C INSERT 0 " + (i == 30 || i == 70 ? 0 : 1)));
+            failing.addAll(i > 30 ? List.of() : List.of("2", "n", i == 30 ? "E 23505" : "C INSERT 0 1"));
+        }
+        skipping.add("Z I");
+        failing.add("Z I");
+        assertEquals(failing, queuedBatch("INSERT INTO files (path) VALUES ($1)", paths));
+        assertEquals(1L, sql.value("SELECT count(*) FROM entries"), "the batch is one transaction");
+        assertEquals(skipping, queuedBatch("INSERT INTO files (path) VALUES ($1) ON CONFLICT DO NOTHING", paths));
+        assertEquals(99L, sql.value("SELECT count(*) FROM entries"));
+
+        List<String> numbers = IntStream.range(0, 60).mapToObj(i -> i == 40 ? "x" : "" + i).toList();
+        List<String> responses = queuedBatch("INSERT INTO files (path) VALUES ('/n' || $1::int)", numbers);
+        assertEquals(List.of("C INSERT 0 1", "E 22P02", "Z I"), responses.subList(3 * 40 - 1, responses.size()));
     }
 }
