@@ -1,6 +1,7 @@
 package sqlline;
 
 import java.io.PrintStream;
+import java.lang.reflect.Field;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
@@ -89,6 +90,26 @@ public abstract class ExtensibleSqlLine extends SqlLine {
             return 0;
         } finally {
             isPrinting = false;
+            flushResult(getOutputStream());
+        }
+    }
+
+    /** Sends the rows that {@link #mayBufferRows} has held back. */
+    protected abstract void flushResult(PrintStream output);
+
+    /** Returns whether a result is being printed whose reader does not need each row at once. */
+    public final boolean mayBufferRows() {
+        return isPrinting && !getOpts().getIncremental();
+    }
+
+    /** Stops the stack traces that sqlline prints with each error until it has read from a terminal. It has no method for this. */
+    public static void endStartup() {
+        try {
+            Field isComplete = SqlLine.class.getDeclaredField("initComplete");
+            isComplete.setAccessible(true);
+            isComplete.setBoolean(null, true);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("this version of sqlline is not supported", e);
         }
     }
 

@@ -282,6 +282,11 @@ final class NokvSqlLine extends ExtensibleSqlLine {
         }
     }
 
+    @Override
+    protected void flushResult(PrintStream output) {
+        checkOutput(output);
+    }
+
     /** Ends a result that nobody can receive any more. The owner of the stream reports that, because a reader such as head closes it on purpose. */
     private void checkOutput(PrintStream stream) {
         if (forScripts && !isErrorStream(stream) && stream.checkError()) {

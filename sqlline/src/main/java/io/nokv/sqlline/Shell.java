@@ -178,8 +178,8 @@ public final class Shell {
         line.setOutputStream(OutputStream.nullOutputStream());
         line.setErrorStream(err);
         try {
-            NokvApplication.installForScripts(line);
-            line.setOutputStream(streams.out);
+            NokvApplication.installForScripts(line, commands.stream().anyMatch(Shell::isOfShell));
+            line.setOutputStream(new ResultBuffer(streams.out, line::mayBufferRows));
             if (!set(line, settings, err)) {
                 return USAGE;
             }
@@ -197,6 +197,10 @@ public final class Shell {
             line.setErrorStream(OutputStream.nullOutputStream());
             line.runCommands(List.of("!closeall"), new DispatchCallback());
         }
+    }
+
+    private static boolean isOfShell(Command command) {
+        return command.text().stripLeading().startsWith("!") || command.text().stripLeading().startsWith("\\");
     }
 
     private static boolean succeeds(SqlLine line, String command) {

@@ -73,7 +73,10 @@ public record NokvProgram(List<String> command, Map<String, String> environment)
     /** Runs the benchmark's own classes with the JVM options that the launcher gives a server. */
     public static NokvProgram server(List<String> javaOptions) throws IOException {
         List<String> options = new ArrayList<>(javaOptions);
-        options.addFirst("-XX:SweeperThreshold=80");
+        options.addAll(0,
+                List.of("-XX:SweeperThreshold=80", "-XX:Tier0InvokeNotifyFreqLog=5", "-XX:Tier3InvocationThreshold=60",
+                        "-XX:Tier3MinInvocationThreshold=30", "-XX:Tier3LoadFeedback=50", "-XX:InlineSmallCode=1000",
+                        "-XX:FreqInlineSize=120", "-XX:MaxInlineLevel=7"));
         if (Files.isReadable(HUGE_PAGES) && Files.readString(HUGE_PAGES).contains("[madvise]")) {
             options.addFirst("-XX:+UseTransparentHugePages");
         }

@@ -16,13 +16,19 @@ public final class Main {
 
     private Main() {}
 
-    public static void main(String[] arguments) {
+    /** Sets up the log and the cache of host names, and returns the streams of the process. */
+    static Terminal prepareProcess() {
         Terminal terminal = Terminal.ofProcess();
         // Libraries and uncaught exceptions print messages that can contain text of users.
         System.setErr(terminal.err());
         ProcessLog.install(System.err);
         // After the log is installed: setting a security property initializes the log manager.
         NameCache.shorten();
+        return terminal;
+    }
+
+    public static void main(String[] arguments) {
+        Terminal terminal = prepareProcess();
         int code = CommandLineRun.run(terminal, arguments);
         terminal.out().flush();
         if (code == ExitCode.OK && terminal.out().checkError() && !outputIsPipe()) {

@@ -13,7 +13,6 @@ import io.nokv.server.cluster.ClusterNode;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
-import io.nokv.server.log.ProcessLog;
 import io.nokv.server.standalone.StandaloneServer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -45,12 +44,15 @@ public final class TrainingRun {
 
     private TrainingRun() {}
 
-    /** Fails with an exception when it cannot do its work; the launcher then goes on without a cache. */
+    /**
+     * Fails with an exception when it cannot do its work; the launcher then goes on without a cache.
+     *
+     * @param arguments none, or the command of a JVM that runs the {@link ClientTrainingRun}
+     */
     public static void main(String[] arguments) throws IOException {
         Path directory = Files.createTempDirectory("nokv-training");
         try {
-            ProcessLog.install(System.err);
-            Terminal.ofProcess();
+            Main.prepareProcess();
             Path source = Files.createDirectories(directory.resolve("source"));
             Files.createDirectories(source.resolve("doc/a"));
             Files.writeString(source.resolve("doc/a/file"), "x");
@@ -64,13 +66,14 @@ public final class TrainingRun {
             run("stats", "--data", data.toString());
             run("sql", "--data", data.toString(), "-e",
                     "SELECT name, size FROM entries WHERE parent = INODE_OF('/doc') "
-                            + "AND name LIKE 'a%' ORDER BY name; SELECT count(*) FROM inodes; SELECT 1");
+                            + "AND name LIKE 'a%' ORDER BY name; SELECT count(*) FROM inodes; SELECT 1",
+                    "-e", "!tables");
             // Enough entries for a file of the column cache, which the server then reads.
             run("sql", "--data", data.toString(), "-e",
                     "INSERT INTO files (path, size) SELECT '/many/' || i, i FROM generate_series(1, 1100) g(i); "
                             + REPORT);
             pushAndPull(source, directory.resolve("project"));
-            serve(data);
+            serve(data, List.of(arguments), directory.resolve("project").resolve(ConfigFile.DEFAULT_NAME));
             leadOnFreePorts(directory);
         } finally {
             delete(directory);
@@ -88,7 +91,7 @@ public final class TrainingRun {
         run("pull", "/dataset", project.resolve("copy").toString(), "--config", config);
     }
 
-    private static void serve(Path data) throws IOException {
+    private static void serve(Path data, List<String> clientJvm, Path config) throws IOException {
         try (StandaloneServer server = StandaloneServer.start(data, NokvConfig.defaults().withPorts(null, 0, 0, 0))) {
             HostPort grpc = HostPort.parse(server.grpcAddress());
             try (NamespaceClient client = NamespaceClient.connect(grpc.host(), grpc.port())) {
@@ -101,6 +104,12 @@ public final class TrainingRun {
             // Fails on the missing mount point, after it has linked the C library.
             run("fuse", data.resolve("missing").toString(), "--addr", server.grpcAddress());
             run("stats", "--http", server.httpAddress());
+            if (!clientJvm.isEmpty()) {
+                ProcessBuilder training = new ProcessBuilder(new ArrayList<>(clientJvm)).inheritIO();
+                training.command()
+                        .addAll(List.of(ClientTrainingRun.class.getName(), data.toString(), config.toString()));
+                training.start().onExit().join();
+            }
         }
     }
 
@@ -163,7 +172,7 @@ public final class TrainingRun {
         }
     }
 
-    private static void run(String... arguments) {
+    static void run(String... arguments) {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
         Terminal terminal = new Terminal(new ByteArrayInputStream(new byte[0]), nowhere, nowhere, false, false);
         CommandLineRun.run(terminal, arguments);

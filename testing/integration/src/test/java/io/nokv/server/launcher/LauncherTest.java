@@ -250,11 +250,23 @@ class LauncherTest {
         assertEquals(List.of(), cacheOptions(started(Map.of("NOKV_AOT", ""), "server", "--memory", "512M")),
                 "a memory limit has no room for the cache");
 
+        Files.createFile(Path.of(option.substring(option.indexOf('=') + 1) + ".client"));
+        assertEquals(List.of(option + ".client"), cacheOfScript("nokv://localhost/default"));
+        assertEquals(List.of(option), cacheOfScript("jdbc:nokv:mem:x"));
+        assertEquals(List.of(option), cacheOfScript("-q"), "no server has the data directory");
+        Files.createFile(Files.createDirectory(machine.resolve("nokv-data")).resolve("nokv.server"));
+        assertEquals(List.of(option + ".client"), cacheOfScript("-q"));
+        assertEquals(List.of(option), cacheOfScript("--data=other"));
+
         Path texts = Files.createDirectories(tree.resolve("build-tools/help"));
         Files.createFile(texts.resolve("nokv.txt"));
         Files.createFile(texts.resolve("nokv-stats.txt"));
         assertEquals(List.of(option), cacheOptions(started(Map.of("NOKV_AOT", ""), "stats")));
         assertEquals(List.of(), cacheOptions(started(Map.of("NOKV_AOT", ""), "stast")), "a mistyped command");
+    }
+
+    private List<String> cacheOfScript(String argument) throws Exception {
+        return cacheOptions(started(Map.of("NOKV_AOT", ""), "sql", argument, "-e", "SELECT 1"));
     }
 
     private static List<String> cacheOptions(List<String> options) {
