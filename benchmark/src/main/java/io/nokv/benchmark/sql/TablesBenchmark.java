@@ -67,10 +67,10 @@ public final class TablesBenchmark implements Callable<Integer> {
     private record Target(Database database, String uri, Runnable settle, List<Rate> rates) {}
 
     private enum Part {
-        LOAD, INSERTS, QUERIES, TPCH, DETECTIONS, PGBENCH
+        LOAD, INSERTS, QUERIES, TPCH, DETECTIONS, REVIEWS, PGBENCH
     }
 
-    @Option(names = "--parts", split = ",", defaultValue = "load,inserts,queries,tpch,pgbench", description = "The parts to run, of load, inserts, queries, tpch, detections and pgbench (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--parts", split = ",", defaultValue = "load,inserts,queries,tpch,pgbench", description = "The parts to run, of load, inserts, queries, tpch, detections, reviews and pgbench (default: ${DEFAULT-VALUE}).")
     private List<Part> parts = new ArrayList<>();
 
     @Option(names = "--scale", description = "Scale factor of TPC-H (default: ${DEFAULT-VALUE}).")
@@ -138,7 +138,8 @@ public final class TablesBenchmark implements Callable<Integer> {
                     "postgresql://postgres@127.0.0.1:" + postgres.port() + "/postgres", () -> {}, new ArrayList<>());
             loadAndInsert(ours);
             loadAndInsert(theirs);
-            if (parts.contains(Part.QUERIES) || parts.contains(Part.TPCH) || parts.contains(Part.DETECTIONS)) {
+            if (parts.contains(Part.QUERIES) || parts.contains(Part.TPCH) || parts.contains(Part.DETECTIONS)
+                    || parts.contains(Part.REVIEWS)) {
                 compareQueries(ours, theirs, List.of(nokv.handle()));
             }
             if (parts.contains(Part.PGBENCH)) {
@@ -208,6 +209,9 @@ public final class TablesBenchmark implements Callable<Integer> {
         }
         if (parts.contains(Part.DETECTIONS)) {
             queries.putAll(DetectionQueries.load(connection));
+        }
+        if (parts.contains(Part.REVIEWS)) {
+            queries.putAll(ReviewQueries.load(connection));
         }
         execute(connection, "VACUUM ANALYZE");
         execute(connection, "SET statement_timeout = '" + timeoutSeconds + "s'");

@@ -46,6 +46,11 @@ public final class ToolBenchmark implements Callable<Integer> {
         long run() throws SQLException, IOException, InterruptedException;
     }
 
+    /** The work of the shell and of gRPC. */
+    private interface OtherClients {
+        void measure(Times times) throws SQLException, IOException, InterruptedException;
+    }
+
     private record Round(double millis, long checksum) {}
 
     /** The rounds of one system, by the label of their work. */
@@ -113,12 +118,12 @@ public final class ToolBenchmark implements Callable<Integer> {
             try (Connection connection = DriverManager.getConnection("jdbc:" + url)) {
                 execute(connection,
                         "CREATE TABLE files (path text PRIMARY KEY, size bigint, type text DEFAULT 'FILE')");
-                Times times = measure(connection);
-                if (selected.isEmpty() && interfaces.contains(Interface.OWN)) {
-                    times.rounds.put(UNARY_LOOKUPS, times.of(ToolWork.LOOKUPS.label));
-                    measureShell(times, List.of("psql", "--no-psqlrc", "--csv", url, "-c"));
-                }
-                return times;
+                return measure(connection, times -> {
+                    if (selected.isEmpty() && interfaces.contains(Interface.OWN)) {
+                        times.rounds.put(UNARY_LOOKUPS, times.of(ToolWork.LOOKUPS.label));
+                        measureShell(times, List.of("psql", "--no-psqlrc", "--csv", url, "-c"));
+                    }
+                });
             }
         }
     }
@@ -127,7 +132,7 @@ public final class ToolBenchmark implements Callable<Integer> {
         Path data = directory.resolve(way.name()).toAbsolutePath();
         if (way == Interface.EMBEDDED) {
             try (Connection connection = DriverManager.getConnection("jdbc:nokv:file:" + data)) {
-                return measure(connection);
+                return measure(connection, _ -> {});
             }
         }
         try (ServerProcess server = ServerProcess
@@ -139,18 +144,19 @@ public final class ToolBenchmark implements Callable<Integer> {
                     : DriverManager.getConnection(way == Interface.OWN
                             ? url
                             : "jdbc:avatica:remote:url=http://" + address + ";serialization=protobuf;timeZone=UTC")) {
-                Times times = measure(connection);
-                if (selected.isEmpty() && way == Interface.OWN) {
-                    measureUnaryCalls(times, URI.create("grpc://" + server.addresses().get("grpc")));
-                    measureShell(times, List.of(NokvProgram.ownLauncher(), "sql", url, "--format", "csv", "-e"));
-                }
-                return times;
+                return measure(connection, times -> {
+                    if (selected.isEmpty() && way == Interface.OWN) {
+                        measureUnaryCalls(times, URI.create("grpc://" + server.addresses().get("grpc")));
+                        measureShell(times, List.of(NokvProgram.ownLauncher(), "sql", url, "--format", "csv", "-e"));
+                    }
+                });
             }
         }
     }
 
     /** The later rounds of the loads come last, so that the other work sees one dataset. */
-    private Times measure(Connection connection) throws SQLException, IOException, InterruptedException {
+    private Times measure(Connection connection, OtherClients others)
+            throws SQLException, IOException, InterruptedException {
         Times times = new Times();
         DatasetTool tool = new DatasetTool(connection, files);
         for (ToolWork load : LOADS) {
@@ -161,6 +167,7 @@ public final class ToolBenchmark implements Callable<Integer> {
         for (ToolWork work : all) {
             measure(times, tool, work, "", 0, LOADS.contains(work) ? 0 : rounds);
         }
+        others.measure(times);
         if (busy) {
             try (BusyCores _ = new BusyCores()) {
                 for (ToolWork work : ON_BUSY_CORES) {
@@ -188,10 +195,11 @@ public final class ToolBenchmark implements Callable<Integer> {
                 .connect(NamespaceClientOptions.of(address.getHost(), address.getPort()).withPipelined(false))) {
             for (int round = 0; round < rounds; round++) {
                 SplittableRandom random = new SplittableRandom(round);
-                times.measure(UNARY_LOOKUPS, () -> random.ints(DatasetTool.LOOKUPS, 0, files).mapToObj(DatasetTool::path)
-                        .mapToLong(path -> DatasetTool.checksum(1, path,
-                                client.stat("default", EntryPath.of(path), 0).entry().attributes().size()))
-                        .sum());
+                times.measure(UNARY_LOOKUPS,
+                        () -> random.ints(DatasetTool.LOOKUPS, 0, files).mapToObj(DatasetTool::path)
+                                .mapToLong(path -> DatasetTool.checksum(1, path,
+                                        client.stat("default", EntryPath.of(path), 0).entry().attributes().size()))
+                                .sum());
             }
         }
     }
@@ -217,7 +225,8 @@ public final class ToolBenchmark implements Callable<Integer> {
     }
 
     private static void report(Interface way, Times ours, Times theirs) {
-        System.out.println("\n" + way + "\n\n| Work | NoKV: first; median | PostgreSQL: first; median | Relative speed: first; median |\n"
+        System.out.println("\n" + way
+                + "\n\n| Work | NoKV: first; median | PostgreSQL: first; median | Relative speed: first; median |\n"
                 + "|---".repeat(4) + "|");
         ours.rounds.forEach((label, own) -> {
             List<Round> peer = theirs.of(label);
