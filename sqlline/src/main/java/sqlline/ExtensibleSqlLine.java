@@ -1,7 +1,6 @@
 package sqlline;
 
 import java.io.PrintStream;
-import java.lang.reflect.Field;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
@@ -100,17 +99,6 @@ public abstract class ExtensibleSqlLine extends SqlLine {
     /** Returns whether a result is being printed whose reader does not need each row at once. */
     public final boolean mayBufferRows() {
         return isPrinting && !getOpts().getIncremental();
-    }
-
-    /** Stops the stack traces that sqlline prints with each error until it has read from a terminal. It has no method for this. */
-    public static void endStartup() {
-        try {
-            Field isComplete = SqlLine.class.getDeclaredField("initComplete");
-            isComplete.setAccessible(true);
-            isComplete.setBoolean(null, true);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("this version of sqlline is not supported", e);
-        }
     }
 
     /** Stops printing the current result, if there is one. Its statement still succeeds. Only the methods that write the output may call this. */

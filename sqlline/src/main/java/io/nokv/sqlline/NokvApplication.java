@@ -33,18 +33,13 @@ public final class NokvApplication extends Application {
     }
 
     /**
-     * Makes {@code line} ours for commands from elsewhere, without its user's settings.
-     *
-     * @param needsTerminal whether there are commands of the shell. Some of them use its terminal, which sqlline creates when it reads an input
+     * Makes {@code line} ours for commands from elsewhere, without its user's settings. sqlline believes itself to be
+     * starting, and prints stack traces, until its loop has run; so it runs over an empty input.
      */
-    static void installForScripts(NokvSqlLine line, boolean needsTerminal) throws IOException {
+    static void installForScripts(NokvSqlLine line) throws IOException {
         install(line);
-        if (needsTerminal) {
-            line.begin(new String[]{"--silent=true"}, InputStream.nullInputStream(), false);
-            line.setExit(false);
-        } else {
-            ExtensibleSqlLine.endStartup();
-        }
+        line.begin(new String[]{"--silent=true"}, InputStream.nullInputStream(), false);
+        line.setExit(false);
         SqlLineOpts opts = new NokvApplication().getOpts(line);
         opts.set(BuiltInProperty.HEADER_INTERVAL, -1);
         line.setOpts(opts);

@@ -178,7 +178,7 @@ public final class Shell {
         line.setOutputStream(OutputStream.nullOutputStream());
         line.setErrorStream(err);
         try {
-            NokvApplication.installForScripts(line, commands.stream().anyMatch(Shell::isOfShell));
+            NokvApplication.installForScripts(line);
             line.setOutputStream(new ResultBuffer(streams.out, line::mayBufferRows));
             if (!set(line, settings, err)) {
                 return USAGE;
@@ -197,10 +197,6 @@ public final class Shell {
             line.setErrorStream(OutputStream.nullOutputStream());
             line.runCommands(List.of("!closeall"), new DispatchCallback());
         }
-    }
-
-    private static boolean isOfShell(Command command) {
-        return command.text().stripLeading().startsWith("!") || command.text().stripLeading().startsWith("\\");
     }
 
     private static boolean succeeds(SqlLine line, String command) {
