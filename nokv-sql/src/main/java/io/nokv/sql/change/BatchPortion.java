@@ -66,7 +66,12 @@ public final class BatchPortion {
         try (Cursor rows = query.open(execution)) {
             for (Object[] row = rows.next(); row != null; row = rows.next()) {
                 execution.budget().charge(MemoryBudget.weight(row));
-                found[((Number) row[row.length - 1]).intValue() - 1] = Arrays.copyOf(row, row.length - 1);
+                int position = ((Number) row[row.length - 1]).intValue() - 1;
+                if (found[position] != null) {
+                    throw SqlState.NOT_SUPPORTED
+                            .failure("a key of the batch matches several rows, so the rows must run one by one");
+                }
+                found[position] = Arrays.copyOf(row, row.length - 1);
             }
         }
         counts = new long[independentRows(change, found)];

@@ -68,7 +68,8 @@ final class DefinitionRun {
 
     /** Returns the arguments for a plan that is part of the statement. */
     Run of(PlannedStatement plan, Object[] parameters) {
-        return new Run(plan, parameters, statementId, 0, millisLeft(), plan.locks() || plan.changes() ? locks : null);
+        return new Run(plan, parameters, statementId, 0, millisLeft(), plan.locks() || plan.changes() ? locks : null,
+                true);
     }
 
     /** Works like {@link #of}, for a client's query, which may lock rows. It must run inside {@link #atomically}. */

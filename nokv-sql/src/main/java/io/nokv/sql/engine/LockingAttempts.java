@@ -98,7 +98,7 @@ final class LockingAttempts {
                         .failure("the statement took longer than its limit of " + run.timeoutMillis() + " ms");
             }
             StatementLocks locks = new StatementLocks(txn, clock, context.lockTimeoutMillis(), waits,
-                    rereads < MAX_REREADS, maxExclusiveLocks(escalation), escalation);
+                    rereads < MAX_REREADS, maxExclusiveLocks(escalation), escalation, run.waitsForRows());
             Run current = run.with(locks, spentMillis);
             boolean defers = mayDefer && txn.deferLocks();
             mayDefer = false;

@@ -88,7 +88,7 @@ final class SessionBatches {
         try {
             return ((Counts) plans.run(prepared, rows, each -> binder.apply(rows.getFirst(), each.plan()),
                     each -> new Counts(canJoin(each.plan(), rows.size(), copies)
-                            ? run(each, rows, statementId, timeoutMillis)
+                            ? run(each, rows, copies, statementId, timeoutMillis)
                             : NONE))).values;
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
             SqlFailure failure = SqlErrors.of(e);
@@ -99,14 +99,16 @@ final class SessionBatches {
         }
     }
 
-    private long[] run(Prepared prepared, List<List<Object>> rows, long statementId, long timeoutMillis) {
+    /** The statement does not lock in the order of its rows. Unless it belongs to a COPY, it therefore leaves any wait to the single rows. */
+    private long[] run(Prepared prepared, List<List<Object>> rows, boolean copies, long statementId,
+            long timeoutMillis) {
         PlannedStatement single = prepared.plan();
         ChangePart part = single.parts().getFirst();
         List<Object[]> bound = bindFirstRows(prepared, part.batchKey(), rows);
         if (part.isPlainInsert()) {
             long[] counts = new long[bound.size()];
             Arrays.fill(counts, change(new Run(single.forEachRow(bound), bound.getFirst().clone(), statementId, 0,
-                    timeoutMillis)) / counts.length);
+                    timeoutMillis, null, copies)) / counts.length);
             return counts;
         }
         if (bound.size() < SqlExecutor.MIN_JOINED_ROWS || single.sql().equals(unplannable)) {
@@ -126,7 +128,7 @@ final class SessionBatches {
                 .toArray();
         BatchPortion portion = new BatchPortion(bound.size());
         change(new Run(joined.withQuery(portion.attachedTo(joined.parts().getFirst().query())), arrays, statementId, 0,
-                timeoutMillis));
+                timeoutMillis, null, false));
         return portion.counts();
     }
 

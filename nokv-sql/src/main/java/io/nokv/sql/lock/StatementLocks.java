@@ -52,6 +52,7 @@ public final class StatementLocks {
     private final long timeoutMillis;
     private final TableWaits waits;
     private final boolean mayRelease;
+    private final boolean waitsForRows;
     /** Whether each row was locked or skipped. A subquery that is evaluated again thus returns the same rows. */
     private final Map<Request, Boolean> decided = new HashMap<>();
     private final int maxExclusive;
@@ -64,16 +65,18 @@ public final class StatementLocks {
 
     /** Creates the locks of a statement that changes no single rows. */
     public StatementLocks(NamespaceTxn txn, Clock clock, long timeoutMillis, TableWaits waits) {
-        this(txn, clock, timeoutMillis, waits, false, 0, new LockEscalation());
+        this(txn, clock, timeoutMillis, waits, false, 0, new LockEscalation(), true);
     }
 
     /**
      * @param timeoutMillis the limit for the wait for one lock; 0 for none
      * @param mayRelease whether {@link Restart#RELEASING_LOCKS} is possible
      * @param maxExclusive the number of rows that a plain change locks exclusively, so that it waits for other plain changes instead of conflicting
+     * @param waitsForRows false if a row that another transaction has locked ends the statement with 40001
      */
     public StatementLocks(NamespaceTxn txn, Clock clock, long timeoutMillis, TableWaits waits,
-            boolean mayRelease, int maxExclusive, LockEscalation escalation) {
+            boolean mayRelease, int maxExclusive, LockEscalation escalation, boolean waitsForRows) {
+        this.waitsForRows = waitsForRows;
         this.waits = waits;
         this.escalation = escalation;
         this.txn = txn;
@@ -320,13 +323,17 @@ public final class StatementLocks {
         boolean changed = false;
         long since = clock.monotonicNanos();
         for (int done = 0; done < rows.size();) {
-            List<Outcome> outcomes = rows.getFirst().request(txn, rows.subList(done, rows.size()), mode, policy, 0);
+            List<Outcome> outcomes = rows.getFirst().request(txn, rows.subList(done, rows.size()), mode,
+                    waitsForRows ? policy : Policy.NOWAIT, 0);
             changed |= outcomes.contains(Outcome.CHANGED);
             Outcome last = outcomes.getLast();
             int locked = outcomes.size() - (last == Outcome.BUSY || last == Outcome.DEADLOCK ? 1 : 0);
             done += locked;
             since = locked > 0 ? clock.monotonicNanos() : since;
             if (locked < outcomes.size()) {
+                if (!waitsForRows) {
+                    throw concurrentUpdate(Restart.NONE);
+                }
                 requireWaiting(rows.get(done).shown(), last, policy, since);
             }
             execution.cancellation().tickOfWait();

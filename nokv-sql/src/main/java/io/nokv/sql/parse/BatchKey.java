@@ -57,7 +57,7 @@ public record BatchKey(List<Integer> parameters) {
             return null;
         }
         ChangeTarget target = new ChangeTarget(tree, relations);
-        if (isSelfReferencing(target.definition())) {
+        if (target.isOfAllMounts() || isSelfReferencing(target.definition())) {
             return null;
         }
         return switch (tree) {

@@ -111,7 +111,7 @@ final class ChangeTarget {
                 : TableColumn.ordinary(Objects.requireNonNull(table).columns());
     }
 
-    private boolean isOfAllMounts() {
+    boolean isOfAllMounts() {
         return name.names.size() == 2 && name.names.getFirst().equalsIgnoreCase(Catalog.ALL_MOUNTS);
     }
 

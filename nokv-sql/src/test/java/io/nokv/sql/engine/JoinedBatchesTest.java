@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -185,6 +187,41 @@ final class JoinedBatchesTest {
                         rows(ROWS, i -> List.of(i == 20 ? dependent : "/top/0/" + 3 * i)));
                 assertArrayEquals(IntStream.range(0, 20).mapToLong(i -> 1 - i % 2).toArray(), counts, dependent);
             }
+        }
+    }
+
+    @Test
+    void aPathInAllMountsMatchesTheFileOfEachMount() {
+        try (SqlUnderTest sql = SqlUnderTest.open(TestStore.KV)) {
+            sql.update("INSERT INTO nokv.mounts (mount) VALUES ('first'), ('second')");
+            sql.update("INSERT INTO files (mount, path) SELECT m, '/f' || i FROM generate_series(0, ?) g(i),"
+                    + " (VALUES ('first'), ('second')) v(m)", ROWS - 1);
+            for (String change : List.of("UPDATE all_mounts.files SET size = 1", "DELETE FROM all_mounts.files")) {
+                long[] counts = sql.session.executeBatch(sql.session.prepare(change + " WHERE path = ?"),
+                        rows(ROWS, i -> List.of("/f" + i)), 1, 0);
+                assertArrayEquals(IntStream.range(0, ROWS).mapToLong(_ -> 2).toArray(), counts, change);
+            }
+        }
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
+    void aBatchThatWaitsHoldsNoLockOfItsLaterRows() {
+        try (SqlUnderTest sql = SqlUnderTest.open(TestStore.KV);
+                SqlSession single = sql.openSession();
+                SqlSession batch = sql.openSession()) {
+            sql.update("CREATE TABLE t (id bigint PRIMARY KEY, v bigint)");
+            sql.update("INSERT INTO t SELECT i, 0 FROM generate_series(0, ?, 2) g(i)", ROWS - 1);
+            String upsert = "INSERT INTO t VALUES (?, 1) ON CONFLICT (id) DO UPDATE SET v = t.v + 1";
+            List.of(single, batch).forEach(session -> sql.update(session, "BEGIN ISOLATION LEVEL READ COMMITTED"));
+            sql.update(single, upsert, 1L);
+            CompletableFuture<String> waiter = RowLocksTest.blocked("the batch", () -> "changed " + Arrays
+                    .stream(batch.executeBatch(batch.prepare(upsert), rows(ROWS, i -> List.of((long) i)), 1, 0)).sum());
+            assertEquals(1, sql.update(single, upsert, 10L));
+            sql.update(single, "COMMIT");
+            assertEquals("changed " + ROWS, RowLocksTest.result(waiter));
+            sql.update(batch, "COMMIT");
+            assertEquals(List.of("1", "10"), sql.lines("SELECT id FROM t WHERE v = 2 ORDER BY id"));
         }
     }
 

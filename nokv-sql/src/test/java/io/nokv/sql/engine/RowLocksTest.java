@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -80,8 +81,12 @@ final class RowLocksTest {
 
     /** Starts a statement, and returns when it waits for a lock. */
     static CompletableFuture<String> blocked(SqlSession session, String sql) {
+        return blocked(sql, () -> run(session, sql));
+    }
+
+    static CompletableFuture<String> blocked(String sql, Supplier<String> statement) {
         CompletableFuture<String> result = new CompletableFuture<>();
-        Thread thread = Thread.ofPlatform().daemon().start(() -> result.complete(run(session, sql)));
+        Thread thread = Thread.ofPlatform().daemon().start(() -> result.completeAsync(statement, Runnable::run));
         Await.until("the statement waits", () -> result.isDone() || Arrays.stream(thread.getStackTrace())
                 .anyMatch(
                         frame -> frame.getClassName().endsWith("LockTable") && frame.getMethodName().equals("await")));
