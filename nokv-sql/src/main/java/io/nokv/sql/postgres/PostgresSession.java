@@ -12,8 +12,6 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.expr.ParameterValues;
-import io.nokv.sql.expr.RelativeTimes;
 import io.nokv.sql.limit.RowMemory;
 import io.nokv.sql.limit.SessionMemory;
 import io.nokv.sql.parse.CursorStatement;
@@ -27,12 +25,9 @@ import io.nokv.sql.session.Session;
 import io.nokv.sql.session.Statement;
 import io.nokv.sql.session.Transaction;
 import io.nokv.sql.setting.Settings;
-import java.time.ZoneId;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -46,6 +41,7 @@ final class PostgresSession implements AutoCloseable {
     private final Transaction transaction;
     private final Preparer preparer;
     private final PortalRunner runner;
+    private final BindHandler binds;
     private final SessionMemory.Charge copyMemory;
     private final MemoryPool rowPool;
     private final PreparedStatements statements;
@@ -87,6 +83,7 @@ final class PostgresSession implements AutoCloseable {
         this.portals = preparer.portals();
         this.reported = transaction.settings();
         this.runner = new PortalRunner(session, out);
+        this.binds = new BindHandler(session, out, rowPool);
         transaction.sendWarningsTo(
                 (sqlState, message) -> Reply.fields(out.buffer(), 'N', ErrorFields.warning(sqlState, message)));
         session.sendNoticesTo(message -> Reply.fields(out.buffer(), 'N', ErrorFields.notice(message)));
@@ -187,7 +184,7 @@ final class PostgresSession implements AutoCloseable {
                     text = r.sql();
                     parse(r);
                 }
-                case Request.Bind r -> bind(r);
+                case Request.Bind r -> binds.bind(r);
                 case Request.Describe r -> describe(r);
                 case Request.Execute r -> {
                     Portal portal = portals.get(r.portal(), "portal");
@@ -569,38 +566,6 @@ final class PostgresSession implements AutoCloseable {
         Reply.plain(out.buffer(), '1');
     }
 
-    private void bind(Request.Bind r) {
-        Statement statement = statements.get(r.statement());
-        int[] types = statement.types();
-        if (types.length != r.values().size()) {
-            throw MessageReader.malformed("bind message supplies " + r.values().size()
-                    + " parameters, but prepared statement \"" + r.statement() + "\" requires " + types.length);
-        }
-        transaction.admit(statement);
-        if (r.portal().isEmpty()) {
-            portals.close("");
-        }
-        List<Object> values = new ArrayList<>(types.length);
-        Portal portal = new Portal(statement, values, preparer.columns(statement), r.binaryResults());
-        transaction.add(r.portal(), portal);
-        read(r, statement, values);
-        portal.charge(0);
-        if (!portal.columns.isEmpty() && r.binaryResults().length > 1
-                && r.binaryResults().length != portal.columns.size()) {
-            throw MessageReader.malformed("bind message has " + r.binaryResults().length
-                    + " result formats but query has " + portal.columns.size() + " columns");
-        }
-        Reply.plain(out.buffer(), '2');
-    }
-
-    private void read(Request.Bind r, Statement statement, List<Object> values) {
-        int[] types = statement.types();
-        for (int i = 0; i < types.length; i++) {
-            values.add(ParameterReader.read(r.values().get(i), types[i], r.binary()[i], i + 1));
-        }
-        convert(values, (statement.inner() == null ? statement : statement.inner()).prepared());
-    }
-
     /** Returns whether a Bind may be the first of a {@link QueuedBatch} that {@link #serveTogether} accepts. */
     boolean mayStartBatch(Request.Bind r) {
         return !skipping && copying == null && transaction.status() != 'E'
@@ -611,19 +576,7 @@ final class PostgresSession implements AutoCloseable {
     /** Serves the first executions of a batch as one statement, and returns their number. The caller serves the other messages one by one. */
     int serveTogether(QueuedBatch batch) {
         Statement statement = statements.get(batch.rows().getFirst().bind().statement());
-        List<List<Object>> rows = new ArrayList<>();
-        try {
-            for (QueuedBatch.Row row : batch.rows()) {
-                if (row.bind().values().size() != statement.types().length) {
-                    break;
-                }
-                List<Object> values = new ArrayList<>();
-                read(row.bind(), statement, values);
-                rows.add(values);
-            }
-        } catch (SqlFailure _) {
-            // The Bind reports it when its turn comes.
-        }
+        List<List<Object>> rows = binds.valuesOf(batch, statement);
         idle = false;
         long[] counts;
         try {
@@ -644,24 +597,6 @@ final class PostgresSession implements AutoCloseable {
             Reply.complete(out.buffer(), statement.tag(counts[i]));
         }
         return counts.length;
-    }
-
-    /** Converts the values to the engine's types in place, so that Bind reports invalid input and uses the current time zone. */
-    private void convert(List<Object> values, PreparedSql prepared) {
-        int used = prepared == null ? 0 : prepared.parameters().size();
-        // A client may declare more parameters than the statement uses.
-        values.subList(used, values.size()).clear();
-        if (used > 0) {
-            // A time such as 'today' is only checked here. The execution resolves it with the engine's clock.
-            ZoneId zone = transaction.settings().zone();
-            List<Object> absolute = RelativeTimes.resolve(values, prepared.parameters(), () -> 0, zone);
-            Object[] converted = ParameterValues.bind(absolute, prepared.parameters(), zone, rowPool);
-            for (int i = 0; i < used; i++) {
-                if (Objects.equals(absolute.get(i), values.get(i))) {
-                    values.set(i, converted[i]);
-                }
-            }
-        }
     }
 
     private void describe(Request.Describe r) {
