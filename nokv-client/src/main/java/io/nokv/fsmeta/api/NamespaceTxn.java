@@ -101,6 +101,7 @@ public interface NamespaceTxn extends NamespaceView {
      * Notes why the caller may roll back. A consumer that {@linkplain ConsumerOptions#countsAttempts counts attempts} stores the reason with the changes
      * that the rollback frees.
      *
+     * @param error the reason, or an empty text to withdraw the last one
      * @param isTransient whether the changes are not at fault, as in a conflict. The attempt then does not count
      */
     default void noteFailure(String error, boolean isTransient) {}

@@ -1,5 +1,6 @@
 package io.nokv.sql.engine;
 
+import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlExecutor;
 import io.nokv.sql.api.SqlFailure;
@@ -76,9 +77,10 @@ final class SessionBatches {
             return false;
         }
         ChangePart part = plan.parts().getFirst();
+        BatchKey key = part.batchKey();
         return part.isPlainInsert()
                 ? rows > 1 && (copies || !BatchKey.isSelfReferencing(plan.change().definition()))
-                : rows >= SqlExecutor.MIN_JOINED_ROWS && part.batchKey() instanceof BatchKey key
+                : rows >= SqlExecutor.MIN_JOINED_ROWS && key != null
                         && key.isExact(plan.parameters())
                         && plan.parameters().stream().allMatch(type -> type.element() == null);
     }
@@ -94,6 +96,11 @@ final class SessionBatches {
             SqlFailure failure = SqlErrors.of(e);
             if (NOT_REPEATED_STATES.stream().anyMatch(failure.sqlState()::startsWith)) {
                 throw failure;
+            }
+            // The client does not receive this failure, so it must not explain a later rollback.
+            NamespaceTxn txn = context.transaction.ifBegun();
+            if (txn != null) {
+                txn.noteFailure("", false);
             }
             return NONE;
         }

@@ -226,6 +226,25 @@ final class JoinedBatchesTest {
     }
 
     @Test
+    void aLockedRowInABatchDoesNotExcuseAWorkersRollback() {
+        try (SqlUnderTest sql = SqlUnderTest.open(TestStore.KV);
+                SqlSession holder = sql.openSession();
+                Session worker = (Session) sql.openSession()) {
+            List.of("CREATE TABLE t (id bigint PRIMARY KEY, v bigint)", "INSERT INTO t VALUES (5, 0)",
+                    "INSERT INTO nokv.journals (retention_ms) VALUES (1000000000)",
+                    "INSERT INTO nokv.consumers (name, follow_path, max_attempts) VALUES ('c', '/', 1)",
+                    "INSERT INTO files (path) VALUES ('/a')").forEach(sql::update);
+            List.of(holder, worker).forEach(session -> session.setAutoCommit(false));
+            assertEquals(1, sql.rows(holder, "SELECT id FROM t FOR UPDATE").size());
+            assertEquals(1, sql.rows(worker, "SELECT path FROM CLAIM_CHANGES('c', 1)").size());
+            assertEquals(0, worker.transaction().executeTogether(worker.prepare("UPDATE t SET v = 1 WHERE id = ?"),
+                    rows(ROWS, i -> List.of((long) i))).length);
+            worker.rollback();
+            assertEquals(List.of("/a"), sql.lines("SELECT path FROM set_aside_changes"));
+        }
+    }
+
+    @Test
     void aClientCannotRunThePlanOfABatch() {
         try (PrivateMount mount = new PrivateMount(true)) {
             SqlSession session = setUp(mount);
