@@ -19,7 +19,7 @@ final class ResultBuffer extends BufferedOutputStream {
     }
 
     @Override
-    public void flush() throws IOException {
+    public synchronized void flush() throws IOException {
         if (!hasMoreRows.getAsBoolean()) {
             super.flush();
         }

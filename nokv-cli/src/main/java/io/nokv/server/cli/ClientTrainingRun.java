@@ -4,7 +4,7 @@ package io.nokv.server.cli;
 public final class ClientTrainingRun {
     private ClientTrainingRun() {}
 
-    /** @param arguments the server's data directory, and a configuration file */
+    /** Runs the scripts. The arguments are the server's data directory and a configuration file. */
     public static void main(String[] arguments) {
         Main.prepareProcess();
         for (String format : new String[]{"table", "csv", "json"}) {

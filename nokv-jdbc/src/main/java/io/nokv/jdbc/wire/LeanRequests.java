@@ -30,6 +30,7 @@ public final class LeanRequests {
     private LeanRequests() {}
 
     /** Returns null for a request that Avatica must write. */
+    @SuppressWarnings("IfChainToSwitch") // Java 17 has no patterns in a switch.
     public static byte @Nullable [] write(Service.Request request) {
         WireWriter out = new WireWriter();
         if (request instanceof Service.ExecuteRequest execute) {

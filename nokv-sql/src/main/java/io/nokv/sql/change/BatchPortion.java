@@ -56,7 +56,8 @@ public final class BatchPortion {
 
     /** Records that ON CONFLICT has changed nothing for a row of the query. */
     static void skipped(Execution execution, int number) {
-        if (of(execution) instanceof BatchPortion portion) {
+        BatchPortion portion = of(execution);
+        if (portion != null) {
             portion.counts[portion.positions.get(number)] = 0;
         }
     }

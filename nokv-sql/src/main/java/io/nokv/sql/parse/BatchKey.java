@@ -76,7 +76,8 @@ public record BatchKey(List<Integer> parameters) {
     }
 
     private static boolean isReferenced(ChangeTarget target) {
-        return target.definition() instanceof TableDefinition table && !table.references().incoming().isEmpty();
+        TableDefinition table = target.definition();
+        return table != null && !table.references().incoming().isEmpty();
     }
 
     private static @Nullable BatchKey ofInsert(SqlInsert insert, ChangeClauses.@Nullable OnConflict conflict,
@@ -141,7 +142,8 @@ public record BatchKey(List<Integer> parameters) {
 
     private static @Nullable BatchKey ofKey(List<String> key, Map<String, Integer> parameters, List<String> assigned,
             ChangeTarget target) {
-        boolean isStable = target.definition() instanceof TableDefinition table
+        TableDefinition table = target.definition();
+        boolean isStable = table != null
                 ? Collections.disjoint(assigned, isReferenced(target) ? uniqueColumns(table) : key)
                         && table.columns().stream().filter(column -> key.contains(column.name()))
                                 .allMatch(BatchKey::hasExactValues)
