@@ -111,7 +111,7 @@ public final class LeanRequests {
         return value;
     }
 
-    /** Returns null for a request that Avatica must read, or reject. Of a statement's signature, only the text is read. */
+    /** Returns null for a request that Avatica must read or reject. This method reads only the text of a statement's signature. */
     public static Service.@Nullable Request read(byte[] body) throws IOException {
         try {
             WireReader in = new WireReader(body);
