@@ -77,10 +77,10 @@ class ConsoleBrowserTest {
         browser.await(".big", "12 MiB in 5 files");
         browser.await(".tile", MARKUP);
         browser.await(".tile", "up\\u202egpj");
-        browser.click("a.tile", "large");
+        browser.click(".complete a.tile", "large");
         browser.await(".crumbs [aria-current]", "large");
         browser.await(".tile.file", "5 MiB");
-        browser.click("body:not(:has([aria-busy])) a.tile", "inner");
+        browser.click(".complete a.tile", "inner");
         browser.await(".parts", "last");
         browser.click(".crumbs a", "large");
         browser.await(".big", "7 MiB in 3 files");
@@ -98,11 +98,10 @@ class ConsoleBrowserTest {
     void aClickSurvivesARedrawOfTheTreemap() throws Exception {
         makeDirectory("/", "only", 1 << 20);
         browser.open("http://" + server.httpAddress() + "/console/#space?top=1");
-        var point = browser.holdMouse("body:not(:has([aria-busy])) a.tile", "only");
+        var point = browser.holdMouse(".complete a.cell", "file");
         browser.value("document.querySelector('.treemap').style.width = '90%'");
         browser.awaitRedraw();
         browser.releaseMouse(point);
-        // The middle of the directory's tile belongs to the nested tile of its file.
         browser.await(".crumbs [aria-current]", "file");
     }
 
