@@ -1,14 +1,11 @@
 package io.nokv.server.cli;
 
-import io.nokv.load.directory.ImportOptions;
-import io.nokv.load.directory.ImportOptions.FileId;
 import io.nokv.load.directory.ImportReport;
-import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
+import io.nokv.load.tree.ScanOrigin;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.NamespaceArguments;
-import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.NativePath;
 import io.nokv.server.cli.support.OpenNamespace;
 import io.nokv.server.cli.support.Terminal;
@@ -20,10 +17,8 @@ import io.nokv.server.database.SharedDatabases;
 import io.nokv.server.database.SharedDatabases.Lease;
 import io.nokv.server.project.DatabaseChoice;
 import io.nokv.sqlline.Shell;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,10 +28,10 @@ import picocli.CommandLine.Parameters;
 /** {@code nokv quickstart}. */
 @Command(name = "quickstart", description = {
         "Imports a directory tree and runs sample queries on it.",
-        "The metadata is stored in the database that nokv status shows. If standard "
+        "The metadata is stored in the database that nokv status shows, or else in a new project in the working directory. If standard "
                 + "input is a terminal, the SQL shell opens afterwards. Running the command again updates "
                 + "the imported tree."}, footer = {"",
-                        "Example: nokv quickstart --init --same-path /usr/share"})
+                        "Example: nokv quickstart /usr/share"})
 final class QuickstartCommand implements Callable<Integer> {
     /** What is asked, with what it asks for people. */
     private record Question(String about, String sql) {}
@@ -58,11 +53,11 @@ final class QuickstartCommand implements Callable<Integer> {
                     "SELECT type, count(*) AS entries, sum(size) AS bytes FROM entries WHERE mount = '%s' "
                             + "GROUP BY type ORDER BY entries DESC, type"),
             new Question("Which directories use the most space?",
-                    "SELECT path, files, directories, bytes FROM TABLE(DU('%s:/', 1)) ORDER BY bytes DESC LIMIT 5"),
+                    "SELECT path, files, directories, bytes FROM TABLE(DU('%s:%s', 1)) ORDER BY bytes DESC LIMIT 5"),
             new Question("Which files are the largest?",
-                    "SELECT path, size FROM TABLE(SUBTREE('%s:/')) WHERE type = 'FILE' ORDER BY size DESC, path LIMIT 5"),
+                    "SELECT path, size FROM TABLE(SUBTREE('%s:%s')) WHERE type = 'FILE' ORDER BY size DESC, path LIMIT 5"),
             new Question("How is a name looked up? With a single read by its key:",
-                    "EXPLAIN PLAN FOR SELECT type, size FROM entries WHERE mount = '%s' AND parent = INODE_OF('%1$s:/') "
+                    "EXPLAIN PLAN FOR SELECT type, size FROM entries WHERE mount = '%s' AND parent = INODE_OF('%1$s:%2$s') "
                             + "AND name = 'doc'"));
 
     private final Terminal terminal;
@@ -73,7 +68,7 @@ final class QuickstartCommand implements Callable<Integer> {
     @Option(names = "--init", description = "First makes the working directory a project, as nokv init does.")
     private boolean init;
 
-    @Option(names = "--same-path", description = "Imports the tree under its own absolute path instead of /.")
+    @Option(names = "--same-path", description = "Imports the tree under its absolute path as it is given, with its symlinks.")
     private boolean samePath;
 
     @Mixin
@@ -86,7 +81,7 @@ final class QuickstartCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         ImportCommand.requireDirectory(source);
-        if (init) {
+        if (init || (where.choice().source() == DatabaseChoice.Source.DEFAULT && where.choice().url() == null)) {
             if (where.choice().source().compareTo(DatabaseChoice.Source.WORKING_DIRECTORY) < 0) {
                 throw new CommandFailure(ExitCode.USAGE, "--init cannot be combined with " + where.choice().reason());
             }
@@ -96,16 +91,12 @@ final class QuickstartCommand implements Callable<Integer> {
         String mount = where.config().mount();
         String url = where.jdbcUrl(mount);
         boolean isEmbedded = where.address() == null;
-        String target = samePath ? ImportCommand.ownPath(NativePath.logical(source)) : "/";
         terminal.out()
                 .println("Importing the metadata of " + source + " into " + (isEmbedded ? directory : where.address()));
         try (OpenNamespace open = isEmbedded ? share(directory) : where.openExisting()) {
-            ImportCommand.requireNoSymlink(open.namespace(), mount, target);
-            ImportOptions options = new ImportOptions(
-                    samePath ? ImportCommand.absolute(NativePath.logical(source)) : NativePath.bytes(source), mount,
-                    NamespacePath.bytes(target), false,
-                    Files.exists(directory) ? Set.of(itself(directory)) : Set.of(), 1_000, 4);
-            ImportReport report = ImportCommand.run(terminal, open.forLoading(), options);
+            String tree = NativePath.logical(source);
+            String target = ImportCommand.defaultTarget(open.forLoading(), mount, tree, samePath, ScanOrigin.hostName());
+            ImportReport report = ImportCommand.run(terminal, open.forLoading(), mount, tree, target, directory);
             ImportSummary.print(terminal, report, target, isEmbedded ? DataDirectory.bytes(directory) : -1);
             int code = ask(url, mount, target);
             if (code != ExitCode.OK || !terminal.interactiveInput()) {
@@ -141,11 +132,5 @@ final class QuickstartCommand implements Callable<Integer> {
         }
         terminal.out().println();
         return ExitCode.OK;
-    }
-
-    private static FileId itself(Path directory) {
-        try (Posix posix = Posix.open()) {
-            return FileId.of(posix.status(NativePath.bytes(directory.toString()), true));
-        }
     }
 }

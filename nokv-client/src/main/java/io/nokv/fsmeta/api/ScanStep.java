@@ -5,16 +5,28 @@ import java.util.List;
 /** A step that a scan records for its target directory. Each one can be repeated. */
 public sealed interface ScanStep {
     /**
-     * Finds or creates the source, and returns the others whose entries the scan can meet.
+     * Finds or creates the source, and returns the others whose entries the scan can meet. It fails with ALREADY_EXISTS if a different source has the
+     * directory.
      *
      * @param address for a file tree, a {@code file:} URL with the name of the scanning host
      * @param top the identity of the source's top directory, with zeros if it has none
-     * @param mirrors whether the other sources of the directory are dropped
+     * @param mirrors whether the scan also deletes stored bytes. It implies {@code replaces}
      * @param isDryRun whether nothing is stored
      * @param exclusions they replace those of the source, unless the scan reads only a subdirectory
+     * @param alias a second address of a file tree, with or without its symlinks, and without a host; empty if there is none
+     * @param instance the endpoint of a bucket, or the boot id of the kernel that has a local file system; empty if unknown
+     * @param replaces whether the scan takes the place of the sources that have the directory
+     * @param standsAlone whether a subdirectory of a source gets a record of its own
      */
     record Begin(String address, Import.Kind kind, Sources.Identity top, boolean deletes, boolean mirrors,
-            boolean isDryRun, ScanExclusions exclusions) implements ScanStep {
+            boolean isDryRun, ScanExclusions exclusions, String alias, String instance, boolean replaces,
+            boolean standsAlone) implements ScanStep {
+        /** Creates the first step of a scan that has only one address. */
+        public Begin(String address, Import.Kind kind, Sources.Identity top, boolean deletes, boolean mirrors,
+                boolean isDryRun, ScanExclusions exclusions) {
+            this(address, kind, top, deletes, mirrors, isDryRun, exclusions, "", "", false, false);
+        }
+
         /** Creates the first step of a scan without exclusions. */
         public Begin(String address, Import.Kind kind, Sources.Identity top, boolean deletes, boolean mirrors,
                 boolean isDryRun) {
@@ -22,7 +34,18 @@ public sealed interface ScanStep {
         }
 
         public Begin asDryRun() {
-            return new Begin(address, kind, top, deletes, mirrors, true, exclusions);
+            return new Begin(address, kind, top, deletes, mirrors, true, exclusions, alias, instance, replaces,
+                    standsAlone);
+        }
+    }
+
+    /** The number of a directory's entries in the source, and the sum of their {@link EntryDigest}s. */
+    record Listing(long directory, long entries, long digest) {}
+
+    /** Finds the directories whose stored entries equal those of the source. Subdirectories count only with their names. */
+    record Compare(List<Listing> listings) implements ScanStep {
+        public Compare {
+            listings = List.copyOf(listings);
         }
     }
 

@@ -24,8 +24,6 @@ public enum WarningCode {
     UNKEPT_VERSION,
     /** A path names another directory than it did, which lacks the grants, quota and attributes of the earlier one. */
     REPLACED_DIRECTORY,
-    /** An import with {@code --delete} has taken over the entries of a source with another address. */
-    REPLACED_SOURCE,
     /** Custom attributes may belong to another file after a rename, or were not kept. */
     MOVED_ATTRIBUTES,
     /** A merge has undone a change, or has kept two copies of an entry. */

@@ -14,6 +14,8 @@ public enum FormatFeature {
     SNAPSHOTS_OF_TREES(10, "a snapshot that holds only the blobs of its own tree"),
     /** An earlier release cannot read the record of such a job. */
     PATH_RESTORES(10, "a restore in batches of a path whose directory was replaced or removed"),
+    /** An earlier release would change an entry without changing the digest of its directory. */
+    DIRECTORY_DIGESTS(10, "the digest of an imported directory"),
     ;
 
     private final int format;

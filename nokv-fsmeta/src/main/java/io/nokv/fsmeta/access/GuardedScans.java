@@ -131,9 +131,11 @@ record GuardedScans(LocalNamespace all, Rights rights, String mount) {
         ScanStatus.Owners owners = visible(status.owners());
         // The paths and identities of other directories may be hidden from a user with a uid.
         return rights.identity() == null
-                ? new ScanStatus(owners, status.awaited(), status.kept(), status.suspended(), status.resumed())
+                ? new ScanStatus(owners, status.awaited(), status.kept(), status.suspended(), status.resumed(),
+                        status.unchanged())
                 : new ScanStatus(owners, List.of(), List.of(),
-                        step instanceof ScanStep.SettleGrants ? List.of() : status.suspended(), List.of());
+                        step instanceof ScanStep.SettleGrants ? List.of() : status.suspended(), List.of(),
+                        status.unchanged());
     }
 
     /** Hides the target of the enclosing source unless the user may search and change all of it. */
@@ -143,7 +145,7 @@ record GuardedScans(LocalNamespace all, Rights rights, String mount) {
             return owners;
         }
         return new ScanStatus.Owners(owners.own(), owners.last(), owners.separate(), owners.joint(),
-                new ScanStatus.Enclosing(0, source.path(), source.exclusions()));
+                new ScanStatus.Enclosing(0, source.path(), source.exclusions()), owners.history());
     }
 
     private boolean mayChange(long directory) {
@@ -158,6 +160,9 @@ record GuardedScans(LocalNamespace all, Rights rights, String mount) {
     private ScanStep permitted(NamespaceView view, long directory, ScanStep step) {
         StepRights steps = new StepRights(rights);
         steps.requireWrite(view, mount, directory);
+        if (step instanceof ScanStep.Compare compare) {
+            return listable(view, steps, compare);
+        }
         if (rights.identity() == null) {
             return step;
         }
@@ -175,9 +180,19 @@ record GuardedScans(LocalNamespace all, Rights rights, String mount) {
             case ScanStep.Drop _ -> rights.requireWholeTrees("dropping a source");
             case ScanStep.Release _ -> rights.requireWholeTrees("releasing kept attributes");
             case ScanStep.Begin _,ScanStep.Finish _ -> steps.requireLock(view, mount, directory);
-            case ScanStep.SettleGrants _ -> {}
+            case ScanStep.SettleGrants _,ScanStep.Compare _ -> {}
         }
         return step;
+    }
+
+    /** Drops the directories that the user may not list and change, because a comparison would confirm a guess of their entries. */
+    private ScanStep listable(NamespaceView view, StepRights steps, ScanStep.Compare compare) {
+        Set<Long> directories = rights.requireRead(mount);
+        SubtreeView part = directories == null ? null : new SubtreeView(view, mount, directories, rights);
+        return new ScanStep.Compare(compare.listings().stream()
+                .filter(each -> steps.mayChange(view, mount, each.directory())
+                        && (part == null || part.lists(each.directory())))
+                .toList());
     }
 
     KeptAttributes.Page kept(KeptAttributes.Query query) {

@@ -18,9 +18,12 @@ import java.util.List;
  * @param top the identity of the top directory in the source
  * @param takesOver whether the source replaces the entries of the sources above its directory, until its first scan has finished
  * @param exclusions those of the latest scan of the whole source
+ * @param alias a second address of a file tree, with or without its symlinks; empty if there is none
+ * @param instance the endpoint of a bucket, or the boot id of the kernel that has a local file system; empty if unknown
+ * @param isPruned whether the latest scan deletes the entries that the source lacks; false in the rows of release 0.9.0
  */
 public record ImportRecord(Import source, String host, Sources.Identity top, boolean takesOver,
-        ScanExclusions exclusions) {
+        ScanExclusions exclusions, String alias, String instance, boolean isPruned) {
     private static final List<Import.Kind> KINDS = List.of(Import.Kind.IMPORT, Import.Kind.LOAD, Import.Kind.FOLLOWER);
     private static final List<SourceHealth.AccessTimes> ACCESS_TIMES = List.of(SourceHealth.AccessTimes.UNKNOWN,
             SourceHealth.AccessTimes.MAINTAINED, SourceHealth.AccessTimes.NOT_MAINTAINED);
@@ -29,6 +32,8 @@ public record ImportRecord(Import source, String host, Sources.Identity top, boo
     private static final int WITH_OMITTED = 2;
     /** The version that also appends the exclusions. */
     private static final int WITH_EXCLUSIONS = 3;
+    /** The version that also appends the alias, the instance and {@link #isPruned}. */
+    private static final int WITH_ORIGIN = 4;
 
     public static byte[] prefix(long mount) {
         return SourceRecord.start(mount, SourceRecord.IMPORT).toBytes();
@@ -44,12 +49,7 @@ public record ImportRecord(Import source, String host, Sources.Identity top, boo
 
     public byte[] encode() {
         Import.Coverage coverage = source.coverage();
-        boolean hasOmitted = coverage.rejectedKeys() != Import.Coverage.UNKNOWN
-                || coverage.noncurrentBytes() != Import.Coverage.UNKNOWN;
-        int version = !exclusions.equals(ScanExclusions.NONE)
-                ? WITH_EXCLUSIONS
-                : hasOmitted ? WITH_OMITTED : ValueHeader.VERSION;
-        ByteWriter out = ValueHeader.write(RowKind.SOURCE, version)
+        ByteWriter out = ValueHeader.write(RowKind.SOURCE, WITH_ORIGIN)
                 .varint(source.number()).varint(source.directory())
                 .bytes(source.address().getBytes(UTF_8)).u8(KINDS.indexOf(source.kind()))
                 .varint(source.startedAtMillis())
@@ -60,20 +60,15 @@ public record ImportRecord(Import source, String host, Sources.Identity top, boo
         out.signedVarint(coverage.capacityBytes()).signedVarint(coverage.freeBytes())
                 .u8(ACCESS_TIMES.indexOf(coverage.accessTimes())).bytes(host.getBytes(UTF_8))
                 .u64(top.inode()).u64(top.birthNs()).u8(takesOver ? 1 : 0);
-        if (version >= WITH_OMITTED) {
-            out.signedVarint(coverage.rejectedKeys()).signedVarint(coverage.noncurrentBytes());
-        }
-        if (version >= WITH_EXCLUSIONS) {
-            out.u8(exclusions.oneFileSystem() ? 1 : 0).varint(exclusions.rules().size());
-            exclusions.rules()
-                    .forEach(rule -> out.bytes(rule.path().getBytes(UTF_8)).bytes(rule.pattern().getBytes(UTF_8)));
-        }
-        return out.toBytes();
+        out.signedVarint(coverage.rejectedKeys()).signedVarint(coverage.noncurrentBytes());
+        out.u8(exclusions.oneFileSystem() ? 1 : 0).varint(exclusions.rules().size());
+        exclusions.rules().forEach(rule -> out.bytes(rule.path().getBytes(UTF_8)).bytes(rule.pattern().getBytes(UTF_8)));
+        return out.bytes(alias.getBytes(UTF_8)).bytes(instance.getBytes(UTF_8)).u8(isPruned ? 1 : 0).toBytes();
     }
 
     public static ImportRecord decode(byte[] value) {
         ByteReader in = new ByteReader(value);
-        int version = ValueHeader.read(in, RowKind.SOURCE, WITH_EXCLUSIONS);
+        int version = ValueHeader.read(in, RowKind.SOURCE, WITH_ORIGIN);
         ImportRecord row = new ImportRecord(
                 new Import(in.varint(), in.varint(), new String(in.bytes(), UTF_8),
                         KINDS.get(in.varint(KINDS.size() - 1)), in.varint(),
@@ -82,19 +77,33 @@ public record ImportRecord(Import source, String host, Sources.Identity top, boo
                                 in.signedVarint(), in.signedVarint(),
                                 ACCESS_TIMES.get(in.varint(ACCESS_TIMES.size() - 1)))),
                 new String(in.bytes(), UTF_8), new Sources.Identity(in.u64(), in.u64()), in.u8() != 0,
-                ScanExclusions.NONE);
+                ScanExclusions.NONE, "", "", false);
         if (version >= WITH_OMITTED) {
             row = row.withCoverage(row.source.coverage().withOmitted(in.signedVarint(), in.signedVarint()));
         }
-        if (version >= WITH_EXCLUSIONS) {
-            row = new ImportRecord(row.source, row.host, row.top, row.takesOver, readExclusions(in));
-        }
-        ValueHeader.end(in, version, WITH_EXCLUSIONS);
+        ScanExclusions exclusions = version >= WITH_EXCLUSIONS ? readExclusions(in) : ScanExclusions.NONE;
+        boolean hasOrigin = version >= WITH_ORIGIN;
+        row = new ImportRecord(row.source, row.host, row.top, row.takesOver, exclusions,
+                hasOrigin ? new String(in.bytes(), UTF_8) : "", hasOrigin ? new String(in.bytes(), UTF_8) : "",
+                hasOrigin && in.u8() != 0);
+        ValueHeader.end(in, version, WITH_ORIGIN);
         return row;
     }
 
     public ImportRecord withCoverage(Import.Coverage coverage) {
-        return new ImportRecord(source.withCoverage(coverage), host, top, takesOver, exclusions);
+        return new ImportRecord(source.withCoverage(coverage), host, top, takesOver, exclusions, alias, instance,
+                isPruned);
+    }
+
+    /** Returns the row after a finished scan of the whole source. */
+    public ImportRecord finished(Import.Coverage coverage) {
+        return new ImportRecord(source.withCoverage(coverage.withStart(source.startedAtMillis())), host, top, false,
+                exclusions, alias, instance, isPruned);
+    }
+
+    /** Returns the address and the alias. */
+    public List<String> addresses() {
+        return alias.isEmpty() ? List.of(source.address()) : List.of(source.address(), alias);
     }
 
     private static ScanExclusions readExclusions(ByteReader in) {

@@ -382,7 +382,7 @@ public final class BucketMirror implements Mirror, TreeSource {
     @Override
     public void recordCoverage(ScanRecord scan) {
         scan.coverage().setOmitted(rejectedKeys, noncurrentBytes);
-        scan.finish(listedObjects, 0, FileSystems.Space.UNKNOWN, SourceHealth.AccessTimes.NOT_MAINTAINED);
+        scan.finish(listedObjects, FileSystems.Space.UNKNOWN, SourceHealth.AccessTimes.NOT_MAINTAINED);
     }
 
     @Override

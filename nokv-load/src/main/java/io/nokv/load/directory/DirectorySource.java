@@ -41,6 +41,9 @@ final class DirectorySource implements TreeSource {
     private final MissingMounts mounts;
     private volatile @Nullable ImportedMoves moves;
     private final Map<String, SourceFacts.ScanState> skippedStates = new HashMap<>();
+    /** The excluded paths that have entries, and the mount points that the scan does not enter. */
+    private final List<String> excluded = new ArrayList<>();
+    private final List<String> unentered = new ArrayList<>();
     /** The mount points without their file systems, which the writer's threads find. */
     private final Set<String> unmounted = ConcurrentHashMap.newKeySet();
     private volatile boolean isEmpty;
@@ -68,6 +71,8 @@ final class DirectorySource implements TreeSource {
         moves = imported;
         skippedStates.clear();
         unmounted.clear();
+        excluded.clear();
+        unentered.clear();
         byte[] path = new byte[0];
         FileStatus status;
         PathEntry entry;
@@ -97,11 +102,11 @@ final class DirectorySource implements TreeSource {
                     pass(item, writer, clamped, firstNames, Map.of());
                 }
                 if (skippedStates.size() >= options.stepsPerTransaction()) {
-                    edits.setScanStates(skippedStates);
+                    excluded.addAll(edits.setScanStates(skippedStates));
                     skippedStates.clear();
                 }
             }
-            edits.setScanStates(skippedStates);
+            excluded.addAll(edits.setScanStates(skippedStates));
         }
         return hasJoined;
     }
@@ -126,8 +131,9 @@ final class DirectorySource implements TreeSource {
         }
     }
 
-    /** Marks the mount points of missing file systems as unread. The writer must have finished. */
-    void markUnmounted(TreeEdits edits) {
+    /** Deletes the excluded entries, and marks the mount points of missing file systems as unread. The writer must have finished. */
+    void finish(TreeEdits edits) {
+        edits.removeExcluded(excluded, unentered);
         edits.markUnread(unmounted);
     }
 
@@ -155,6 +161,9 @@ final class DirectorySource implements TreeSource {
                         ? SourceFacts.ScanState.EXCLUDED
                         : SourceFacts.ScanState.UNREAD;
             }
+            if (entry.scanState == SourceFacts.ScanState.EXCLUDED) {
+                unentered.add(BytePaths.of(entry.path));
+            }
             tally.at(entries.localPath(entry.path));
             if (found.isEntered() && entry.get(EntryField.MOUNT_POINT, 0) != 0) {
                 tally.fileSystem(FileSystems.accessTimes(entries.localPath(entry.path)));
@@ -180,17 +189,12 @@ final class DirectorySource implements TreeSource {
     @Override
     public void conflict(PathEntry entry, String cause) {
         tally.failed(entries.shown(entry.path) + " is a " + entry.type
-                + " in the source but a DIRECTORY in the namespace; pass --delete to replace it");
+                + " in the source but a DIRECTORY in the namespace; omit --no-delete to replace it");
     }
 
     @Override
     public void blocked(PathEntry entry, String cause) {
         tally.failed(cause);
-    }
-
-    @Override
-    public boolean countsStale() {
-        return true;
     }
 
     @Override

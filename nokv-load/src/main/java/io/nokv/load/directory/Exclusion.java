@@ -6,6 +6,7 @@ import io.nokv.base.glob.Glob;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.tree.BytePaths;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A rule that leaves entries of a source out, with everything below them. Paths are {@link BytePaths}, relative to the source. */
@@ -38,6 +39,12 @@ public interface Exclusion {
         Exclusion any = (path, directory) -> rules.stream().anyMatch(rule -> rule.matches(path, directory));
         return RecordedExclusions.ofPattern(glob,
                 rules.stream().anyMatch(Anchored.class::isInstance) ? (Anchored) any::matches : any);
+    }
+
+    /** Returns the rules for the kernel's own file systems, such as {@code /proc}, below a source whose path has no symlinks. */
+    static List<Exclusion> ofKernelFileSystems(byte[] source) {
+        Set<String> points = MountTable.kernelMounts(BytePaths.of(source));
+        return points.isEmpty() ? List.of() : List.of((path, _) -> points.contains(path));
     }
 
     /** Returns whether a pattern has a list in braces that is not expanded. */

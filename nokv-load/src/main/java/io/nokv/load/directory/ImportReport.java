@@ -17,13 +17,11 @@ import java.util.List;
  * @param warnings the first of them, in order
  * @param deletions the first paths that were deleted, from the target directory on, in order; of a directory that went as a
  *     whole only its own
- * @param stale the stored entries that the source no longer has, which an import without deletions has left
  * @param retained a message about the protected entries that the source lacks; empty if there are none
  */
 public record ImportReport(long entries, long directories, long files, long symlinks, long special, long links,
         long bytes, long created, long updated, long deleted, long unchanged, long vanished, long failed, long excluded,
-        long transactions, long elapsedNanos, List<Warning> warnings, List<String> deletions, long stale,
-        long staleBytes, String retained) {
+        long transactions, long elapsedNanos, List<Warning> warnings, List<String> deletions,  String retained) {
     /** How many warnings, and how many deletions, are kept as text. */
     public static final int MAX_WARNINGS = 50;
 

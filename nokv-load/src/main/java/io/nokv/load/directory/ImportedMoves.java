@@ -86,7 +86,7 @@ final class ImportedMoves implements AttachedDirectories.Outcomes, AutoCloseable
             } else if (edits.mayHaveGrants(move.stored())) {
                 fail("skipped " + shown(move.from())
                         + ", because its entry may have grants for the directory that is now "
-                        + shown(move.to()) + "; pass --delete to move the entry"
+                        + shown(move.to()) + "; import it without --no-delete to move the entry"
                         + (edits.canScan() ? "" : ", as a user without a uid"));
             } else {
                 attached.release(move.stored());

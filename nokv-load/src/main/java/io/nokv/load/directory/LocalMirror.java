@@ -609,7 +609,7 @@ public final class LocalMirror implements Mirror {
     @Override
     public void recordCoverage(ScanRecord scan) {
         if (finished != null && hasCoverage) {
-            scan.finish(finished.entries, 0, monitor.space(), monitor.accessTimes());
+            scan.finish(finished.entries, monitor.space(), monitor.accessTimes());
         }
     }
 

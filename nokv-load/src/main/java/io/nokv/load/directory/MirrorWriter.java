@@ -170,7 +170,9 @@ final class MirrorWriter implements TreeSource {
                 .filter(found -> found.entry().isDirectory() && !found.isMountPoint()
                         && state.directories().containsKey(found.path()))
                 .forEach(found -> mounts.recordPlain(found.path()));
-        edits.setScanStates(state.unscanned());
+        edits.removeExcluded(edits.setScanStates(state.unscanned()),
+                state.found().stream().filter(found -> found.entry().scanState == SourceFacts.ScanState.EXCLUDED)
+                        .map(Found::path).toList());
     }
 
     /** Leaves new directories without subdirectories to the slices that list them. One transaction then creates each with its files, and reads nothing for it. */

@@ -20,6 +20,9 @@ import java.util.regex.Pattern;
 final class MountTable {
     private static final Path TABLE = Path.of("/proc/self/mountinfo");
     private static final int MOUNT_POINT_FIELD = 4;
+    private static final Set<String> KERNEL_TYPES = Set.of("proc", "sysfs", "devtmpfs", "devpts", "cgroup", "cgroup2",
+            "debugfs", "tracefs", "securityfs", "configfs", "selinuxfs", "pstore", "bpf", "efivarfs", "fusectl", "mqueue",
+            "binfmt_misc", "nsfs", "nfsd", "rpc_pipefs");
     private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
     /** The mounts at each path, as the table's fields that identify them. */
@@ -96,6 +99,24 @@ final class MountTable {
 
     Set<String> mountPoints() {
         return mounts.keySet();
+    }
+
+    /** Returns the mount points of the kernel's own file systems, such as {@code /proc}, below a directory without symlinks. */
+    static Set<String> kernelMounts(String top) {
+        String prefix = top.endsWith("/") ? top : top + "/";
+        Set<String> points = new HashSet<>();
+        for (String line : read().split("\n", -1)) {
+            List<String> fields = List.of(line.split(" ", -1));
+            String point = fields.size() > MOUNT_POINT_FIELD ? unescape(fields.get(MOUNT_POINT_FIELD)) : "";
+            if (point.length() > prefix.length() && point.startsWith(prefix)) {
+                // A later mount at the same path covers the earlier one.
+                points.remove(point.substring(prefix.length()));
+                if (KERNEL_TYPES.contains(fields.get(fields.indexOf("-") + 1))) {
+                    points.add(point.substring(prefix.length()));
+                }
+            }
+        }
+        return points;
     }
 
     private static String read() {

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.ScanStatus;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.tree.BytePaths;
+import io.nokv.load.tree.TreePaths;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -69,29 +70,33 @@ public final class RecordedExclusions {
                 options.oneFileSystem());
     }
 
-    /** Adds the exclusions of a source to the options for one of its subdirectories. It adds none if the source excludes that subdirectory itself. */
-    static ImportOptions inherit(ImportOptions options, ScanStatus.Enclosing source, Posix posix) {
+    /** Adds the exclusions of a source to the options for one of its subdirectories. */
+    static ImportOptions inherit(ImportOptions options, ScanStatus.Enclosing source) {
         String subdirectory = BytePaths.of(NameEscapes.unescape(source.path()));
-        List<Exclusion> rules = source.exclusions().rules().stream().map(rule -> rule.pattern().isEmpty()
-                ? Exclusion.ofPath(BytePaths.of(NameEscapes.unescape(rule.path())))
-                : Exclusion.ofPattern(rule.pattern())).toList();
-        boolean oneFileSystem = source.exclusions().oneFileSystem();
-        LocalEntries entries = new LocalEntries(options, (_, _) -> {});
-        FileStatus top = posix.status(options.source(), true);
-        Set<String> ancestors = new HashSet<>();
-        BytePaths.addWithAncestors(subdirectory, ancestors);
-        // A stored rule uses a status only to recognize a directory, so the status of the top serves for its ancestors too.
-        if (ancestors.stream().anyMatch(path -> rules.stream().anyMatch(rule -> rule.matches(path, top)))
-                || (oneFileSystem && top.device() != posix
-                        .status(entries.localPath(BytePaths.bytes(source.relativeTop())), true).device())) {
-            return options;
-        }
         Set<Exclusion> all = new HashSet<>(options.excluded());
-        for (Exclusion rule : rules) {
+        for (Exclusion rule : testsOf(source)) {
             all.add(rule instanceof Exclusion.Anchored
                     ? (Exclusion.Anchored) (path, directory) -> rule.matches(subdirectory + "/" + path, directory)
                     : rule);
         }
-        return options.withExclusions(all, options.oneFileSystem() || oneFileSystem);
+        return options.withExclusions(all, options.oneFileSystem() || source.exclusions().oneFileSystem());
+    }
+
+    private static List<Exclusion> testsOf(ScanStatus.Enclosing source) {
+        return source.exclusions().rules().stream().map(rule -> rule.pattern().isEmpty()
+                ? Exclusion.ofPath(BytePaths.of(NameEscapes.unescape(rule.path())))
+                : Exclusion.ofPattern(rule.pattern())).toList();
+    }
+
+    /** Returns whether a source excludes the subdirectory that is imported. */
+    static boolean excludesTop(ImportOptions options, ScanStatus.Enclosing source, Posix posix) {
+        List<Exclusion> rules = testsOf(source);
+        FileStatus top = posix.status(options.source(), true);
+        Set<String> ancestors = new HashSet<>();
+        BytePaths.addWithAncestors(BytePaths.of(NameEscapes.unescape(source.path())), ancestors);
+        // A stored rule uses a status only to recognize a directory, so the status of the top serves for its ancestors too.
+        return ancestors.stream().anyMatch(path -> rules.stream().anyMatch(rule -> rule.matches(path, top)))
+                || (source.exclusions().oneFileSystem() && top.device() != posix
+                        .status(TreePaths.join(options.source(), BytePaths.bytes(source.relativeTop())), true).device());
     }
 }

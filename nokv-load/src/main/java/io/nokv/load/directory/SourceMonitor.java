@@ -8,7 +8,7 @@ import io.nokv.load.posix.FileSystems;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.BytePaths;
-import io.nokv.load.tree.ScanRecord;
+import io.nokv.load.tree.ScanOrigin;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -110,7 +110,7 @@ final class SourceMonitor {
 
     /** Returns the identity of the top directory at the last check. */
     Sources.Identity top() {
-        return top == null ? ScanRecord.NO_TOP : new Sources.Identity(top.inode(), top.birthNs());
+        return top == null ? ScanOrigin.NO_TOP : new Sources.Identity(top.inode(), top.birthNs());
     }
 
     AccessTimes accessTimes() {

@@ -9,13 +9,14 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.ScanStatus;
-import io.nokv.load.labels.IdentityMap;
 import io.nokv.load.labels.MovedLabels;
 import io.nokv.load.posix.FileSystems;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.LoadCounters;
 import io.nokv.load.tree.LoadOptions;
+import io.nokv.load.tree.LossCheck;
+import io.nokv.load.tree.ScanOrigin;
 import io.nokv.load.tree.ScanRecord;
 import io.nokv.load.tree.TargetDirectory;
 import io.nokv.load.tree.TreeEdits;
@@ -38,7 +39,10 @@ public final class TreeImport {
     private final Supplier<Posix> opener;
     private volatile Tally tally = new Tally();
     private final List<String> notices = new CopyOnWriteArrayList<>();
-    private boolean mirrors;
+    private LoadOptions.Reach reach = LoadOptions.Reach.UNOWNED;
+    private String host = ScanOrigin.hostName();
+    /** Not {@code NONE} only in the dry run that precedes an import. */
+    private LossCheck lossCheck = LossCheck.NONE;
 
     public TreeImport(Namespace namespace, ImportOptions options) {
         this(namespace, options, LocalFile.temporarySpace());
@@ -56,9 +60,15 @@ public final class TreeImport {
         this.options = options;
     }
 
-    /** Declares whether the import also deletes the entries of other sources, and the files whose bytes NoKV stores. */
-    public TreeImport withMirror(boolean value) {
-        mirrors = value;
+    /** Sets the entries that the import may delete. */
+    public TreeImport withReach(LoadOptions.Reach value) {
+        reach = value;
+        return this;
+    }
+
+    /** Sets the name under which this machine is recorded. */
+    public TreeImport withHost(String name) {
+        host = name;
         return this;
     }
 
@@ -86,10 +96,10 @@ public final class TreeImport {
         if (!options.dryRun() && namespace.mount(options.mount()).state() == Mount.State.RETIRED) {
             throw new NamespaceException(Reason.MOUNT_RETIRED, "mount " + options.mount() + " is retired");
         }
-        LoadOptions writing = new LoadOptions(true, options.delete(), options.dryRun(), options.stepsPerTransaction(),
-                options.inFlight()).withMirror(mirrors);
+        ImportStart.Plan plan = begin(target);
+        ScanRecord scan = plan.scan();
+        LoadOptions writing = plan.writing();
         LoadCounters counters = new LoadCounters();
-        ScanRecord scan = begin(target, writing);
         try {
             // With --xattrs the source owns all attributes, so there are no labels.
             if (!copy(target, writing, counters, !options.dryRun() && !options.xattrs())) {
@@ -100,10 +110,10 @@ public final class TreeImport {
                 }
                 copy(target, writing, counters, false);
             }
-            scan.finish(tally.entries(), counters.stale.sum(), FileSystems.space(options.source()),
+            scan.finish(tally.entries(), FileSystems.space(options.source()),
                     tally.accessTimes());
         } catch (NamespaceException e) {
-            throw TreeWriter.isConcurrentChange(e)
+            throw lossCheck == LossCheck.NONE && TreeWriter.isConcurrentChange(e)
                     ? new NamespaceException(e.reason(),
                             "another client is changing the mount: " + e.getMessage() + "; repeat the import to resume",
                             e)
@@ -116,21 +126,73 @@ public final class TreeImport {
         return tally.report(counters, System.nanoTime() - start);
     }
 
-    private ScanRecord begin(TargetDirectory target, LoadOptions writing) {
-        try (Posix posix = opener.get(); Posix.Directory top = posix.openDirectory(options.source(), true)) {
-            boolean isAbsolute = options.source().length > 0 && options.source()[0] == '/';
-            ScanRecord scan = target.scanWith(namespace,
-                    new ScanRecord.Settings(ScanRecord.addressOf(isAbsolute ? options.source() : top.realPath()),
-                            Import.Kind.IMPORT, writing, !options.xattrs(), notice -> {
-                                if (notices.size() < ImportReport.MAX_WARNINGS) {
-                                    notices.add(notice);
-                                }
-                            }));
-            scan.setExclusions(RecordedExclusions.of(options));
-            scan.beginImport(IdentityMap.identityOf(top.status()))
-                    .forEach(warning -> tally.warn(WarningCode.REPLACED_SOURCE, warning));
-            return scan;
+    /** Records the scan, unless it would take the target of another source, or delete data of users unasked. */
+    private ImportStart.Plan begin(TargetDirectory target) {
+        try (Posix posix = opener.get()) {
+            ImportStart start = start(target, posix);
+            ImportStart.Plan plan = start.plan(origin(), writing());
+            boolean isGuarded = plan.writing().deletesByDefault() && lossCheck == LossCheck.NONE;
+            LossCheck check = isGuarded ? LossCheck.after(plan.owners().history()) : LossCheck.NONE;
+            if (isGuarded) {
+                start.requireEntries(plan);
+                rehearse(check);
+            }
+            plan.scan().begin();
+            if (isGuarded && check != LossCheck.ALL && !options.dryRun() && !plan.scan().isRecorded()) {
+                // The database keeps no attributes for this user.
+                rehearse(LossCheck.ALL);
+            }
+            target.updateParents();
+            return plan;
         }
+    }
+
+    /** Runs the checks that a follower without {@code --delete} needs: it must not delete the data of users because its exclusions have changed. */
+    public void checkExclusions() {
+        try (Posix posix = opener.get()) {
+            TargetDirectory target = TargetDirectory.existing(namespace, options.mount(), options.target(), true);
+            if ((options.oneFileSystem() || !options.excluded().isEmpty())
+                    && LossCheck.after(start(target, posix).plan(origin(), writing()).owners().history()) != LossCheck.NONE) {
+                rehearse(LossCheck.EXCLUDED);
+            }
+        }
+    }
+
+    private void rehearse(LossCheck check) {
+        if (check != LossCheck.NONE) {
+            TreeImport rehearsal = new TreeImport(namespace, options.withDryRun(true), scratch, opener).withReach(reach)
+                    .withHost(host);
+            rehearsal.lossCheck = check;
+            rehearsal.run();
+        }
+    }
+
+    private LoadOptions writing() {
+        return new LoadOptions(true, options.delete(), options.dryRun(), options.stepsPerTransaction(),
+                options.inFlight()).withReach(reach);
+    }
+
+    /** Returns the origin. Its address keeps the symlinks of the given path if the target or the locations have them. */
+    private ScanOrigin origin() {
+        ScanOrigin origin = LocalOrigin.of(options.source(), host, opener);
+        return !origin.alias().isEmpty()
+                && (options.locations() || origin.alias().equals(ScanOrigin.addressOf(options.target())))
+                        ? origin.withAddress(origin.alias())
+                        : origin;
+    }
+
+    private ImportStart start(TargetDirectory target, Posix posix) {
+        return new ImportStart(namespace, target, options, posix, (origin, writing) -> {
+            ScanRecord scan = target.scanWith(namespace,
+                    new ScanRecord.Settings(origin, Import.Kind.IMPORT, writing, !options.xattrs(), notice -> {
+                        if (notices.size() < ImportReport.MAX_WARNINGS) {
+                            notices.add(notice);
+                        }
+                    }));
+            scan.setExclusions(RecordedExclusions.of(options));
+            scan.setLossCheck(lossCheck);
+            return scan;
+        });
     }
 
     /** Returns false if the entries that were kept for their labels may have used up a quota. */
@@ -139,7 +201,7 @@ public final class TreeImport {
         try (Posix posix = opener.get();
                 ScanThreads threads = new ScanThreads(options.scanThreads(), opener)) {
             ScanStatus.Enclosing enclosing = target.scan().enclosing();
-            ImportOptions reading = enclosing == null ? options : RecordedExclusions.inherit(options, enclosing, posix);
+            ImportOptions reading = enclosing == null ? options : RecordedExclusions.inherit(options, enclosing);
             DirectorySource source = new DirectorySource(namespace, reading, tally, posix, lastScanMillis == 0
                     ? null
                     : new LocalEntries.Postponement(TimeUnit.MILLISECONDS.toNanos(lastScanMillis - CTIME_TICK_MILLIS),
@@ -161,7 +223,7 @@ public final class TreeImport {
                                 TreeWriter writer = new TreeWriter(namespace, target, writing, source, counters)) {
                             boolean hasJoined = source.read(writer, threads, edits, firstNames, moves, outside);
                             writer.finish();
-                            source.markUnmounted(edits);
+                            source.finish(edits);
                             return hasJoined && !options.dryRun();
                         }
                     });
@@ -207,8 +269,6 @@ public final class TreeImport {
                 }
             }
             tally.restart();
-            counters.stale.reset();
-            counters.staleBytes.reset();
             counters.resetRetained();
             // The next pass finds the entries unchanged that this one has written.
             counters.unchanged.add(-counters.unchanged.sum() - counters.created.sum() - counters.updated.sum());

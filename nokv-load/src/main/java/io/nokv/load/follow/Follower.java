@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.load.tree.LoadOptions;
+import io.nokv.load.tree.ScanOrigin;
 import io.nokv.load.tree.ScanRecord;
 import io.nokv.load.tree.TargetDirectory;
 import java.util.Objects;
@@ -39,6 +40,7 @@ public final class Follower implements Runnable {
     private final Consumer<String> notices;
     private volatile boolean stopped;
     private String lastNotice = "";
+    private ScanOrigin origin;
 
     public Follower(Namespace namespace, TargetDirectory target, Settings settings,
             Function<Mirror.Context, Mirror> mirrors, Hints hints, Consumer<String> notices) {
@@ -48,6 +50,13 @@ public final class Follower implements Runnable {
         this.mirrors = mirrors;
         this.hints = hints;
         this.notices = notices;
+        this.origin = ScanOrigin.of(settings.address);
+    }
+
+    /** Sets the facts by which the server recognizes the source. Without them, the server has only the address and the name of this machine. */
+    public Follower withOrigin(ScanOrigin value) {
+        origin = value;
+        return this;
     }
 
     /**
@@ -58,7 +67,8 @@ public final class Follower implements Runnable {
     @Override
     public void run() {
         boolean exists = hasSource();
-        if (!exists && !settings.writing.delete()
+        newScan().preview();
+        if (!exists && (!settings.writing.delete() || settings.writing.deletesByDefault())
                 && !namespace.readDir(settings.mount, target.inode(), null, 1, 0).items().isEmpty()) {
             throw new NamespaceException(Reason.NOT_EMPTY, settings.path + " in mount " + settings.mount
                     + " is not empty, and following deletes every entry that the source lacks; pass --delete to confirm");
@@ -69,6 +79,8 @@ public final class Follower implements Runnable {
                 if (exists && !hasSource()) {
                     throw dropped();
                 }
+                // A standby for a different source would replace the index when it takes over.
+                newScan().preview();
                 claimed = change(
                         new SourceChange.Claim(settings.address, settings.events, settings.name, settings.leaseMillis));
             } catch (NamespaceException e) {
@@ -114,11 +126,16 @@ public final class Follower implements Runnable {
         }
     }
 
-    private void follow(Source claimed) {
-        target.scanWith(namespace, new ScanRecord.Settings(settings.address, Import.Kind.FOLLOWER,
-                new LoadOptions(true, true, false, settings.writing.batch(), settings.writing.inFlight())
-                        .withMirror(settings.writing.mirrors()),
+    private ScanRecord newScan() {
+        LoadOptions given = settings.writing;
+        return target.scanWith(namespace, new ScanRecord.Settings(origin, Import.Kind.FOLLOWER,
+                new LoadOptions(true, true, false, given.batch(), given.inFlight())
+                        .withReach(given.reach() == LoadOptions.Reach.OWN ? LoadOptions.Reach.UNOWNED : given.reach()),
                 true, notices));
+    }
+
+    private void follow(Source claimed) {
+        newScan();
         hints.setOpen(true);
         Mirror.Context context = new Mirror.Context(namespace, target,
                 settings.writing.withToken(claimed.lease().token()), hints, new Problems(hints::now),

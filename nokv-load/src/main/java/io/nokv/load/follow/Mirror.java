@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.fsmeta.api.SourceScans;
 import io.nokv.fsmeta.api.Sources;
 import io.nokv.load.tree.LoadOptions;
+import io.nokv.load.tree.ScanOrigin;
 import io.nokv.load.tree.ScanRecord;
 import io.nokv.load.tree.TargetDirectory;
 import java.util.List;
@@ -94,7 +95,7 @@ public interface Mirror extends AutoCloseable {
 
     /** Returns the identity of the source's top directory. */
     default Sources.Identity top() {
-        return ScanRecord.NO_TOP;
+        return ScanOrigin.NO_TOP;
     }
 
     /** Stores the coverage of the comparison that has just ended. */

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.SourceScans;
 import io.nokv.load.input.InputException;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.ScanRecord;
+import io.nokv.load.tree.TargetDirectory;
 import io.nokv.load.tree.TreeWriter;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,6 +38,7 @@ final class Rounds {
 
     private final Mirror mirror;
     private final SourceLease lease;
+    private final TargetDirectory target;
     private final ScanRecord record;
     private final Hints hints;
     private final Problems problems;
@@ -79,7 +81,8 @@ final class Rounds {
             Consumer<String> notices) {
         this.mirror = mirror;
         this.lease = lease;
-        this.record = context.target().scan();
+        this.target = context.target();
+        this.record = target.scan();
         this.hints = context.hints();
         this.lost = hints.now();
         this.problems = context.problems();
@@ -209,6 +212,7 @@ final class Rounds {
             if (finished != 0) {
                 record.begin(mirror.top());
             }
+            target.updateParents();
             comparing = mirror.startComparison(new Mirror.Scan("", now, waits.latest()), lacksEvents(),
                     lacksEvents() ? Math.max(lost, requested) : now);
         }

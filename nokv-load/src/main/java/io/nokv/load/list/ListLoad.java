@@ -10,6 +10,7 @@ import io.nokv.load.posix.FileSystems;
 import io.nokv.load.tree.LoadCounters;
 import io.nokv.load.tree.LoadOptions;
 import io.nokv.load.tree.PathEntry;
+import io.nokv.load.tree.ScanOrigin;
 import io.nokv.load.tree.ScanRecord;
 import io.nokv.load.tree.TargetDirectory;
 import io.nokv.load.tree.TreeEdits;
@@ -27,7 +28,6 @@ public final class ListLoad {
     private boolean isFormatGuessed;
     private boolean acceptsPartial;
     private String address = "-";
-    private Consumer<String> onReplacedSource = _ -> {};
 
     public ListLoad(Namespace namespace, LoadOptions options, LoadCounters counters, Consumer<String> notices) {
         this.notices = notices;
@@ -45,12 +45,6 @@ public final class ListLoad {
     /** Sets the name under which the list is recorded as a source. */
     public ListLoad withAddress(String name) {
         address = name;
-        return this;
-    }
-
-    /** Sets the receiver of the warnings of {@link ScanRecord#beginImport}. */
-    public ListLoad onReplacedSource(Consumer<String> warnings) {
-        onReplacedSource = warnings;
         return this;
     }
 
@@ -94,7 +88,7 @@ public final class ListLoad {
         effective = gap == null ? effective : effective.withoutDelete();
         for (String listed : mounts) {
             TargetDirectory target = target(mount == null ? listed : mount, path, list);
-            begin(list, target, effective).forEach(onReplacedSource);
+            begin(list, target, effective);
             long before = counters.merged.sum();
             if (effective.sync() && !effective.dryRun()) {
                 list.setSuccessorCheck(
@@ -120,7 +114,7 @@ public final class ListLoad {
                         new TreeEdits(namespace, target, effective, list, counters));
             }
             target.scan().coverage().setOmitted(list.rejectedRows(), Import.Coverage.UNKNOWN);
-            target.scan().finish(counters.merged.sum() - before, effective.delete() ? 0 : Import.Coverage.UNKNOWN,
+            target.scan().finish(counters.merged.sum() - before,
                     FileSystems.Space.UNKNOWN,
                     target.scan().coverage().accessTimesOfList());
         }
@@ -135,15 +129,14 @@ public final class ListLoad {
         }
     }
 
-    /** Records a list as a source, and returns the warnings about replaced sources. An export is none: it is a copy of a tree with its bytes and attributes, and mirrors it in full. */
-    private List<String> begin(PathList list, TargetDirectory target, LoadOptions effective) {
+    /** Records a list as a source. An export is none: it is a copy of a tree with its bytes and attributes, and mirrors it in full. */
+    private void begin(PathList list, TargetDirectory target, LoadOptions effective) {
         if (!list.hasAllXattrs()) {
             ScanRecord scan = target.scanWith(namespace,
-                    new ScanRecord.Settings(address, Import.Kind.LOAD, effective, true, notices));
+                    new ScanRecord.Settings(ScanOrigin.of(address), Import.Kind.LOAD, effective, true, notices));
             scan.kept().setImported(list.managedXattrs());
-            return scan.beginImport(ScanRecord.NO_TOP);
+            scan.begin();
         }
-        return List.of();
     }
 
     private TargetDirectory trialTarget(PathList list, String mount, byte[] path) {
@@ -196,7 +189,7 @@ public final class ListLoad {
     }
 
     private LoadOptions dryRun() {
-        return new LoadOptions(true, true, true, options.batch(), options.inFlight()).withMirror(options.mirrors());
+        return new LoadOptions(true, true, true, options.batch(), options.inFlight()).withReach(options.reach());
     }
 
     /** Fails if the list would delete entries although it names no existing entry. It runs a dry run up to the first match. */

@@ -81,6 +81,12 @@ public final class FileSystems {
         return status != null && SHARED_TYPES.contains(status.type);
     }
 
+    /** Returns whether a path is on NFS, whose file handles are equal on all clients and name their file system. */
+    public static boolean isNfs(byte[] path) {
+        Status status = status(path);
+        return status != null && status.type == NFS_MAGIC;
+    }
+
     static boolean syncsAsAWhole(byte[] path) {
         Status status = status(path);
         return status != null && WHOLLY_SYNCED_TYPES.contains(status.type);

@@ -72,9 +72,23 @@ final class DirectoryWrites {
         planner.batch.commit();
     }
 
+    /** Leaves the target of a nested source to that source. */
+    private void skipForeignTarget(Directory directory) {
+        if (directory.stored != null && !directory.isSkipped && context.scan().isForeignTarget(directory.inode)) {
+            if (directory.names > 0) {
+                PathEntry entry = implied(directory);
+                context.source().blocked(entry, "skipped \"" + entry.shownPath()
+                        + "\", because that directory is the target of another source; exclude it, or call drop_source");
+            }
+            directory.entry = null;
+            directory.isSkipped = true;
+        }
+    }
+
     private void skipDeferredAndUnmounted(List<Directory> level) {
         Map<String, Entry> displaced = new HashMap<>();
         for (Directory each : level) {
+            skipForeignTarget(each);
             if (each.entry != null && each.stored != null && context.scan().displaces(each.entry, each.stored)) {
                 Entry stored = new Entry(requireNonNull(each.parent).inode, TreePaths.lastName(each.path), each.stored);
                 context.source().checkSuccessor(each.entry, stored);

@@ -57,6 +57,11 @@ public final class KeptLabels {
         imported = List.copyOf(names);
     }
 
+    /** Returns whether a label of an entry has come from a user. */
+    boolean isCustom(Xattr label) {
+        return !PosixAcl.isAcl(label.name()) && !imported.contains(label.name());
+    }
+
     synchronized void load() {
         filter.clear();
         hasRows = false;

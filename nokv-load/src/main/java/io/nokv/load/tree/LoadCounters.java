@@ -18,9 +18,8 @@ public final class LoadCounters {
     /** The deleted entries that are now in the trash. */
     public final LongAdder trashed = new LongAdder();
     public final LongAdder unchanged = new LongAdder();
-    /** The stored entries that the source no longer has, and their bytes. A scan counts them if it does not delete. */
-    public final LongAdder stale = new LongAdder();
-    public final LongAdder staleBytes = new LongAdder();
+    /** The sizes of the files among the {@link #merged} entries. A hard-linked file counts once. */
+    public final LongAdder bytes = new LongAdder();
     /** Listed entries that exist in the target. A parent that the source only implies does not count. */
     public final LongAdder matched = new LongAdder();
     /** New entries that have received the custom attributes of an absent one with the same size, mtime, mode and owner. */
@@ -61,8 +60,8 @@ public final class LoadCounters {
         return retained == 0
                 ? ""
                 : "kept " + retained + " entries that the source lacks, such as " + BytePaths.shown(firstRetained)
-                        + ", because they have bytes that NoKV stores or belong to other sources; to remove only another source, call the SQL"
-                        + " function drop_source(path, true), and to delete stored files too, pass --mirror";
+                        + ", because this source has not brought them; --delete removes those that were created in NoKV,"
+                        + " and --mirror also stored files and the entries of other sources";
     }
 
     synchronized void addDeletion(String path) {

@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.SourceFacts;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,11 +19,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries that a scan must not delete: those of other sources, and files whose bytes NoKV stores. A directory with such an entry below it stays,
+ * The entries that a scan must not delete: those beyond its {@link LoadOptions.Reach}, such as the entries of other sources. A directory with such an entry below it stays,
  * and loses only what the scan's own source has put there. Paths are {@link BytePaths}.
+ *
+ * @param areExcluded whether the source has the entries, and the scan excludes them
  */
-record ProtectedEntries(WriteContext context) {
+record ProtectedEntries(WriteContext context, boolean areExcluded) {
     private static final int PAGE = 1_000;
+
+    ProtectedEntries(WriteContext context) {
+        this(context, false);
+    }
 
     /** Returns whether NoKV stores the bytes of a file. The content is null if the user may not read it. */
     static boolean hasBytes(@Nullable Content content) {
@@ -32,7 +39,7 @@ record ProtectedEntries(WriteContext context) {
     /** Returns the message for an entry of the source whose path a protected entry has. */
     static String blocked(PathEntry entry) {
         return "skipped \"" + entry.shownPath()
-                + "\", because the entry at that path has bytes that NoKV stores, or belongs to another source;"
+                + "\", because the entry at that path has bytes that NoKV stores, or has come from elsewhere;"
                 + " remove it in NoKV, or pass --mirror to replace it";
     }
 
@@ -44,12 +51,13 @@ record ProtectedEntries(WriteContext context) {
         }
         Deque<Map.Entry<String, Entry>> mixed = new ArrayDeque<>();
         Map<String, Entry> deletable = select(absent, mixed);
-        absent.keySet().stream().filter(path -> !deletable.containsKey(path)).forEach(context.counters()::addRetained);
+        absent.keySet().stream().filter(path -> !areExcluded && !deletable.containsKey(path))
+                .forEach(context.counters()::addRetained);
         visitor.accept(deletable);
         while (!mixed.isEmpty()) {
             Map.Entry<String, Entry> directory = mixed.pop();
             // A directory with a grant or a quota may have moved, and then takes its protected entries along.
-            if (isOwn(directory.getValue())
+            if (!areExcluded && isOwn(directory.getValue())
                     && context.defers(BytePaths.bytes(directory.getKey()), directory.getValue())) {
                 continue;
             }
@@ -67,7 +75,7 @@ record ProtectedEntries(WriteContext context) {
 
     /** Returns the entries that can be deleted whole, and adds the directories that may have deletable parts to {@code mixed}. */
     private Map<String, Entry> select(Map<String, Entry> entries, Deque<Map.Entry<String, Entry>> mixed) {
-        Set<Long> kept = protectedAmong(entries.values());
+        Set<Long> kept = protectedAmong(entries.values(), true);
         Map<String, Entry> deletable = new LinkedHashMap<>();
         entries.forEach((path, entry) -> {
             if (!kept.contains(entry.inode()) && !hasProtectedBelow(entry)) {
@@ -82,7 +90,7 @@ record ProtectedEntries(WriteContext context) {
     /** Returns whether an entry, or one below it, is protected. */
     boolean includes(Entry stored) {
         return context.scan().protectsEntries()
-                && (!protectedAmong(List.of(stored)).isEmpty() || hasProtectedBelow(stored));
+                && (!protectedAmong(List.of(stored), false).isEmpty() || hasProtectedBelow(stored));
     }
 
     private boolean isOwn(Entry entry) {
@@ -90,15 +98,20 @@ record ProtectedEntries(WriteContext context) {
     }
 
     private boolean hasProtectedBelow(Entry entry) {
-        return entry.attributes().isDirectory() && !context.walk(entry.inode(), page -> protectedAmong(page).isEmpty());
+        return entry.attributes().isDirectory() && !context.walk(entry.inode(), page -> protectedAmong(page, true).isEmpty());
     }
 
-    /** Returns the inodes of those entries that are protected themselves. */
-    private Set<Long> protectedAmong(Collection<Entry> entries) {
+    /**
+     * Returns the inodes of those entries that are protected themselves.
+     *
+     * @param areAbsent false if the source has other entries at their paths
+     */
+    private Set<Long> protectedAmong(Collection<Entry> entries, boolean areAbsent) {
         Set<Long> kept = new HashSet<>();
         List<Entry> files = new ArrayList<>();
         for (Entry entry : entries) {
-            if (context.scan().isForeign(entry.attributes().facts())) {
+            SourceFacts facts = entry.attributes().facts();
+            if (areAbsent ? context.scan().mustKeep(facts, areExcluded) : context.scan().isForeign(facts)) {
                 kept.add(entry.inode());
             } else if (entry.attributes().type() == FileType.FILE) {
                 files.add(entry);

@@ -42,12 +42,8 @@ final class Removal {
         };
     }
 
-    /** Deletes or counts an entry that the source lacks. A file may stay until {@link #flush}. */
+    /** Deletes an entry that the source lacks. A file may stay until {@link #flush}. */
     void prune(Directory parent, Entry stored) {
-        if (!context.options().delete()) {
-            countStale(stored);
-            return;
-        }
         parent.changed = true;
         if (!stored.attributes().isDirectory()) {
             absentFiles.put(pathOf(parent, stored), stored);
@@ -67,28 +63,9 @@ final class Removal {
         }
     }
 
-    /** Counts an absent entry that a scan of this source has stored, with everything below it. */
-    private void countStale(Entry stored) {
-        if (!context.scan().isOwn(stored.attributes().facts())) {
-            return;
-        }
-        DiskUsage usage = new DiskUsage(1, 0, stored.attributes().size(), 0);
-        try {
-            usage = stored.attributes().isDirectory()
-                    ? context.namespace().du(context.mount(), stored.inode(), 0)
-                    : usage;
-        } catch (NamespaceException e) {
-            // Another client has removed the directory, or the user may not list it.
-            if (e.reason() != Reason.NOT_FOUND && e.reason() != Reason.PERMISSION_DENIED) {
-                throw e;
-            }
-        }
-        context.counters().stale.add(usage.files() + usage.directories());
-        context.counters().staleBytes.add(usage.bytes());
-    }
-
     /** Deletes a tree, except for its {@link ProtectedDirectories}. */
     private void removeUnprotected(String path, Entry top) {
+        context.scan().lossCheck().require(context, Map.of(path, top), false);
         try {
             Set<String> kept = ProtectedDirectories.find(context, path, top);
             Deque<Map.Entry<String, Entry>> pending = new ArrayDeque<>();
@@ -150,6 +127,7 @@ final class Removal {
 
     /** Deletes entries before it returns. The keys are {@link BytePaths}. */
     void removeAll(Map<String, Entry> entries) {
+        context.scan().lossCheck().require(context, entries, false);
         entries.forEach((path, stored) -> remove(BytePaths.shown(path), stored));
         commit();
     }
@@ -164,6 +142,7 @@ final class Removal {
 
     /** Deletes an entry before it returns. */
     void remove(Directory parent, Entry stored) {
+        context.scan().lossCheck().require(context, Map.of(pathOf(parent, stored), stored), false);
         parent.changed = true;
         remove(parent.pathOf(stored.name()), stored);
         commit();

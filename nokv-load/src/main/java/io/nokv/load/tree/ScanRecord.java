@@ -1,30 +1,26 @@
 package io.nokv.load.tree;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.KeptAttributes;
-import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.ScanExclusions;
 import io.nokv.fsmeta.api.ScanStatus;
 import io.nokv.fsmeta.api.ScanStep;
-import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.fsmeta.api.Sources;
 import io.nokv.load.posix.FileSystems;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -38,9 +34,8 @@ import org.jspecify.annotations.Nullable;
 public final class ScanRecord {
     /** The record of a writer that is no scan, such as a restore. It stores nothing and protects nothing. */
     static final ScanRecord NONE = new ScanRecord(null, "", 0,
-            new Settings("", Import.Kind.LOAD, LoadOptions.DEFAULTS.withMirror(true), false, _ -> {}));
-    /** The identity of a source without a top directory. */
-    public static final Sources.Identity NO_TOP = new Sources.Identity(0, 0);
+            new Settings(ScanOrigin.of(""), Import.Kind.LOAD, LoadOptions.DEFAULTS.withReach(LoadOptions.Reach.ALL),
+                    false, _ -> {}));
 
     /**
      * The description of a scan.
@@ -48,7 +43,7 @@ public final class ScanRecord {
      * @param keepsAttributes false if the source owns all extended attributes
      * @param notices receives the warnings about grants, quotas and snapshots
      */
-    public record Settings(String address, Import.Kind kind, LoadOptions options, boolean keepsAttributes,
+    public record Settings(ScanOrigin origin, Import.Kind kind, LoadOptions options, boolean keepsAttributes,
             Consumer<String> notices) {}
 
     private final @Nullable Namespace namespace;
@@ -66,6 +61,11 @@ public final class ScanRecord {
     private volatile boolean hasNewAddress;
     private volatile ScanStep.@Nullable Begin begun;
     private volatile ScanExclusions exclusions = ScanExclusions.NONE;
+    private volatile LossCheck lossCheck = LossCheck.NONE;
+    /** The imports and followers of the mount, from before the scan began. */
+    private volatile List<Import> neighbors = List.of();
+    /** The targets of the different sources among them. */
+    private volatile Set<Long> foreignTargets = Set.of();
     /** The directories that suspended grants wait for, by their inode numbers in the source. */
     private volatile Map<Long, List<ScanStatus.Awaited>> awaited = Map.of();
     private final AtomicBoolean hasChanges = new AtomicBoolean();
@@ -75,21 +75,6 @@ public final class ScanRecord {
         this.mount = mount;
         this.top = top;
         this.settings = settings;
-    }
-
-    /** Returns the address of a local directory, from its absolute path. */
-    public static String addressOf(byte[] directory) {
-        return "file://"
-                + NameEscapes.escape(BytePaths.bytes((BytePaths.of(directory) + "/").replaceAll("/(\\.?/)+", "/")));
-    }
-
-    /** Returns the name of this machine. */
-    public static String hostName() {
-        try {
-            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-        } catch (IOException _) {
-            return "unknown";
-        }
     }
 
     /** Sets the exclusions that are stored with the source. Call it before the scan begins. */
@@ -103,33 +88,51 @@ public final class ScanRecord {
         return known == null ? null : known.enclosing();
     }
 
+    /** Makes a dry run fail at a deletion that would remove data of a user. */
+    public void setLossCheck(LossCheck value) {
+        lossCheck = value;
+    }
+
+    LossCheck lossCheck() {
+        return lossCheck;
+    }
+
     /**
-     * Starts an import or a load like {@link #begin}.
+     * Returns the sources that the scan would meet, and stores nothing.
      *
-     * @return the warning for each source with another address whose entries the scan takes over. Successive lists count as one source
+     * @throws NamespaceException ALREADY_EXISTS if a different source has the target
      */
-    public List<String> beginImport(Sources.Identity identity) {
-        List<Import> before = top == 0 || (settings.kind == Import.Kind.LOAD && !settings.options.delete())
-                ? List.of()
-                : TreeWriter.RETRIES.call(requireNonNull(namespace), target -> target.sources().imports(mount, 0));
-        String verb = settings.kind == Import.Kind.LOAD ? "load" : "import";
-        begin(identity);
-        lastScanMillis = before.stream().filter(source -> source.number() == requireNonNull(owners).own())
-                .mapToLong(source -> source.coverage().startedAtMillis()).max().orElse(0);
-        // A user who sees only this subdirectory receives the enclosing source as its row, with a hidden address.
-        List<Import> replaceable = before.stream()
-                .filter(source -> enclosing() == null || source.number() != requireNonNull(owners).own()).toList();
-        hasNewAddress = replaceable.stream().anyMatch(source -> source.number() == requireNonNull(owners).own()
-                && source.directory() == top && !place(source.address()).equals(place(settings.address)));
-        return replaceable.stream()
-                .filter(source -> settings.options.delete() && source.directory() == top
-                        && (settings.options.mirrors() || source.number() == requireNonNull(owners).own())
-                        && !place(source.address()).equals(place(settings.address))
-                        && !(settings.kind == Import.Kind.LOAD && source.kind() == Import.Kind.LOAD))
-                .map(source -> settings.address + " replaces the source " + source.address()
-                        + " of the target directory, so the " + verb + " deletes the entries that only that source has;"
-                        + " to index both, " + verb + " each with a --path of its own")
-                .toList();
+    public ScanStatus.Owners preview() {
+        if (top == 0) {
+            return ScanStatus.Owners.NONE;
+        } else if (!TreeWriter.RETRIES.call(requireNonNull(namespace), Namespace::capabilities)
+                .contains(Capability.OWNED_TARGETS)) {
+            throw new NamespaceException(Reason.UNSUPPORTED, "cannot import " + address()
+                    + ", because the server does not check which source has the target directory;"
+                    + " upgrade the server to release 0.10.0 first");
+        }
+        return send(settings.origin.begin(settings.kind, settings.options, exclusions).asDryRun()).owners();
+    }
+
+    /** Starts an import or a load like {@link #begin(Sources.Identity)}. */
+    public void begin() {
+        begin(settings.origin.top());
+    }
+
+    /** Returns the other imports and followers of the mount. */
+    public List<Import> neighbors() {
+        return neighbors;
+    }
+
+    /** Returns the number of the scan's source, or 0 if it has none. */
+    public long number() {
+        ScanStatus.Owners known = owners;
+        return known == null ? 0 : known.own();
+    }
+
+    /** Returns whether a directory is the target of a different import or follower, so that the scan must write nothing there. */
+    boolean isForeignTarget(long directory) {
+        return !foreignTargets.isEmpty() && foreignTargets.contains(directory);
     }
 
     /** Returns the time at which the last finished scan of an import's source started, or 0 if there is none. */
@@ -161,11 +164,6 @@ public final class ScanRecord {
         return send(requireNonNull(begun).asDryRun()).owners().isOfSubdirectory();
     }
 
-    /** Returns an address without the host of a file tree, and without a final slash. */
-    private static String place(String address) {
-        return address.replaceFirst("^file://[^/]*", "file://").replaceFirst("/$", "");
-    }
-
     /** Starts a scan of the whole source. A follower calls it for each comparison. */
     public void begin(Sources.Identity identity) {
         coverage.reset();
@@ -173,19 +171,14 @@ public final class ScanRecord {
             return;
         }
         LoadOptions options = settings.options;
-        // Two machines can have different directories at one path.
-        String address = settings.kind != Import.Kind.LOAD && settings.address.startsWith("file:///")
-                ? "file://" + hostName().replace('/', '-') + settings.address.substring("file://".length())
-                : settings.address;
-        ScanStep.Begin begin = new ScanStep.Begin(
-                address.getBytes(UTF_8).length > Source.MAX_TEXT_BYTES
-                        ? address.substring(0, Source.MAX_TEXT_BYTES / 3)
-                        : address,
-                settings.kind, identity, options.delete(), options.mirrors(), options.dryRun(), exclusions);
+        List<Import> before = isLoad()
+                ? List.of()
+                : TreeWriter.RETRIES.call(requireNonNull(namespace), target -> target.sources().imports(mount, 0));
+        ScanStep.Begin begin = settings.origin.withTop(identity).begin(settings.kind, options, exclusions);
         try {
             owners = send(begin).owners();
             isRecorded = !options.dryRun();
-            ownsRow = isRecorded;
+            ownsRow = isRecorded && number() != 0;
         } catch (NamespaceException e) {
             if (e.reason() != Reason.NOT_PERMITTED && e.reason() != Reason.PERMISSION_DENIED) {
                 throw e;
@@ -196,8 +189,23 @@ public final class ScanRecord {
             ownsRow = false;
         }
         begun = begin;
+        relateTo(before, requireNonNull(owners));
         hasChanges.set(true);
         kept.load();
+    }
+
+    private void relateTo(List<Import> sources, ScanStatus.Owners known) {
+        neighbors = sources.stream()
+                .filter(source -> source.kind() != Import.Kind.LOAD && source.number() != known.own()).toList();
+        foreignTargets = neighbors.stream().filter(source -> protectsEntries() && known.separate().contains(source.number()))
+                .map(Import::directory).collect(Collectors.toSet());
+        List<Import> own = sources.stream().filter(source -> source.number() == known.own()).toList();
+        lastScanMillis = own.stream().mapToLong(source -> source.coverage().startedAtMillis()).max().orElse(0);
+        // A user who sees only a subdirectory receives the enclosing source as its row, with a hidden address.
+        hasNewAddress = settings.kind == Import.Kind.IMPORT && known.enclosing() == null
+                && own.stream().filter(source -> source.directory() == top)
+                        .map(source -> ScanOrigin.withoutHost(source.address()))
+                        .anyMatch(old -> !old.equals(address()) && !old.equals(settings.origin.alias()));
     }
 
     /**
@@ -230,7 +238,7 @@ public final class ScanRecord {
     }
 
     String address() {
-        return settings.address;
+        return settings.origin.address();
     }
 
     boolean keepsAttributes() {
@@ -240,7 +248,7 @@ public final class ScanRecord {
     ScanStatus send(ScanStep step) {
         ScanStatus status = TreeWriter.RETRIES.call(requireNonNull(namespace),
                 target -> target.sources().scan(mount, top, step));
-        if (!(step instanceof ScanStep.Finish || step instanceof ScanStep.Release)) {
+        if (!(step instanceof ScanStep.Finish || step instanceof ScanStep.Release || step instanceof ScanStep.Compare)) {
             awaited = status.awaited().stream().collect(Collectors.groupingBy(each -> each.identity().inode()));
         }
         status.suspended().forEach(path -> settings.notices.accept("the grants on " + path
@@ -292,6 +300,23 @@ public final class ScanRecord {
     boolean isForeign(SourceFacts facts) {
         ScanStatus.Owners known = owners;
         return known != null && facts.source() != 0 && known.isSeparate(facts.source());
+    }
+
+    /** Returns whether the origin of an entry keeps the scan from deleting it, although the source lacks or excludes it. */
+    boolean mustKeep(SourceFacts facts, boolean isExcluded) {
+        ScanStatus.Owners known = owners;
+        if (known == null || (facts.source() != 0 && facts.source() == known.own())) {
+            return false;
+        } else if (facts.source() != 0 && known.joint().contains(facts.source())) {
+            // The other scans of the same tree have their own exclusions.
+            return isExcluded;
+        }
+        return isForeign(facts) || settings.options.reach() == LoadOptions.Reach.OWN || known.history().isMerged();
+    }
+
+    /** Returns whether the scan deletes the stored entries that it excludes. The exclusions of a refresh do not apply to its whole source. */
+    boolean deletesExcluded() {
+        return settings.options.delete() && owners != null && enclosing() == null;
     }
 
     /** Returns whether a scan of this tree has written an entry. */
@@ -388,11 +413,16 @@ public final class ScanRecord {
     }
 
     /** Ends a scan of the whole source, and stores its coverage. */
-    public void finish(long entries, long staleEntries, FileSystems.Space space, SourceHealth.AccessTimes accessTimes) {
+    public void finish(long entries, FileSystems.Space space, SourceHealth.AccessTimes accessTimes) {
+        finish(entries, settings.options.delete(), space, accessTimes);
+    }
+
+    /** @param isPruned whether the scan has left none of its entries that the source lacks */
+    public void finish(long entries, boolean isPruned, FileSystems.Space space, SourceHealth.AccessTimes accessTimes) {
         settleGrants();
         if (ownsRow) {
-            send(new ScanStep.Finish(requireNonNull(owners).own(),
-                    coverage.result(entries, staleEntries, space, accessTimes)));
+            send(new ScanStep.Finish(number(),
+                    coverage.result(entries, isPruned ? 0 : Import.Coverage.UNKNOWN, space, accessTimes)));
         }
     }
 }

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Creator;
+import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
@@ -17,6 +18,8 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ScanStatus;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import java.util.ArrayList;
@@ -51,6 +54,9 @@ public final class TargetDirectory {
          * @param ancestor the existing directory above the missing parents, or null if the mount is missing
          */
         List<PathEntry> below(@Nullable Attributes ancestor, int count);
+
+        /** Gives the existing parents of the target the permissions that their directories have now. */
+        default void update(Namespace namespace) {}
     }
 
     private final Namespace namespace;
@@ -64,6 +70,7 @@ public final class TargetDirectory {
     private @Nullable FileName hidden;
     private boolean resumed;
     private volatile ScanRecord scan = ScanRecord.NONE;
+    private Parents sourceParents = Parents.NONE;
 
     private TargetDirectory(Namespace namespace, String mount, byte[] path, boolean dryRun) {
         this.namespace = namespace;
@@ -87,6 +94,7 @@ public final class TargetDirectory {
     public static TargetDirectory existing(Namespace namespace, String mount, byte[] path, boolean dryRun,
             Parents parents) {
         TargetDirectory target = new TargetDirectory(namespace, mount, path, dryRun);
+        target.sourceParents = parents;
         target.inode = target.makeDirectories(target.names, parents);
         return target;
     }
@@ -207,7 +215,9 @@ public final class TargetDirectory {
                 ? EntryPlanner.IMPLIED_DIRECTORY
                 : new NewInode(FileType.DIRECTORY, (int) real.get(EntryField.MODE, 0),
                         (int) real.get(EntryField.UID, 0),
-                        (int) real.get(EntryField.GID, 0), 0, 0, null, null).withCreator(Creator.NONE)));
+                        (int) real.get(EntryField.GID, 0), 0, 0, null, null).withCreator(Creator.NONE)
+                        .withFacts(new SourceFacts(SourceFacts.UNKNOWN, "", "", real.get(EntryField.SOURCE_INODE, 0),
+                                real.get(EntryField.SOURCE_BIRTH, 0)))));
         for (Xattr xattr : real == null ? List.<Xattr>of() : real.xattrs) {
             if (xattr.name().equals(PosixAcl.ACCESS)) {
                 steps.add(new Mutation.SetXattr(mount, Mutation.resultOf(0), xattr.name(), xattr.value(),
@@ -248,6 +258,28 @@ public final class TargetDirectory {
 
     public ScanRecord scan() {
         return scan;
+    }
+
+    /** Calls {@link Parents#update}, unless this is a dry run. */
+    public void updateParents() {
+        if (!dryRun) {
+            sourceParents.update(namespace);
+        }
+    }
+
+    /** Throws NOT_EMPTY if the directory has entries of a source that is now empty. */
+    public void requireNoEntriesOf(ScanStatus.Owners owners, String source) {
+        FileName after = null;
+        for (boolean hasMore = inode != 0 && owners.own() != 0; hasMore; hasMore = after != null) {
+            DirPage page = namespace.readDirPlus(mount, inode, after, STEPS, 0);
+            if (page.entries().stream().map(entry -> entry.attributes().facts().source())
+                    .anyMatch(number -> number == owners.own() || owners.joint().contains(number))) {
+                throw new NamespaceException(Reason.NOT_EMPTY, "nothing was changed: " + source
+                        + " is empty, but its index is not; check that it is the right source and is mounted,"
+                        + " or pass --delete to empty the index");
+            }
+            after = page.next();
+        }
     }
 
     /** Returns whether the directory has entries of an earlier attempt. */

@@ -23,6 +23,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
@@ -280,17 +281,39 @@ public final class TreeEdits {
 
     /** Deletes stored entries by path, and keeps the times of their directories. */
     public void removeKeepingTimes(Collection<String> paths) {
-        Map<String, Entry> found = find(paths);
-        Map<String, Entry> gone = new HashMap<>();
-        paths.stream().filter(found::containsKey).forEach(path -> gone.put(path, found.get(path)));
-        List<Mutation> times = new ArrayList<>();
-        for (long parent : gone.values().stream().map(Entry::parent).distinct().toList()) {
-            Attributes old = context.namespace().getAttr(mount(), parent, 0);
-            times.add(
-                    new Mutation.SetAttr(mount(), parent, null, null, null, null, null, old.mtimeNs(), old.ctimeNs()));
-        }
-        remove(gone);
+        Map<String, Entry> gone = find(paths);
+        gone.keySet().retainAll(Set.copyOf(paths));
+        new ProtectedEntries(context).forEachDeletable(gone, this::removeDeletableKeepingTimes);
+    }
+
+    private void removeDeletableKeepingTimes(Map<String, Entry> entries) {
+        List<Mutation> times = attributes(entries.values().stream().map(Entry::parent).distinct().toList()).stream()
+                .filter(Objects::nonNull).<Mutation>map(old -> new Mutation.SetAttr(mount(), old.inode(), null, null,
+                        null, null, null, old.mtimeNs(), old.ctimeNs()))
+                .toList();
+        removeDeletable(entries);
         commitWhatExists(times);
+    }
+
+    /**
+     * Deletes the entries of this source that the scan excludes. No writer may be changing their directories.
+     *
+     * @param unentered the directories that stay, and of which only the entries are excluded
+     */
+    public void removeExcluded(Collection<String> paths, Collection<String> unentered) {
+        if (!context.scan().deletesExcluded() || (paths.isEmpty() && unentered.isEmpty())) {
+            return;
+        }
+        List<String> all = new ArrayList<>(paths);
+        list(unentered, (directory, entry) -> all.add(BytePaths.join(directory, entry.name().bytes())));
+        all.stream().gather(Gatherers.windowFixed(PAGE)).forEach(some -> {
+            Map<String, Entry> excluded = find(some);
+            excluded.keySet().retainAll(Set.copyOf(some));
+            new ProtectedEntries(context, true).forEachDeletable(excluded, parts -> {
+                context.scan().lossCheck().require(context, parts, true);
+                removeDeletableKeepingTimes(parts);
+            });
+        });
     }
 
     /** Creates the missing directories of a path, which {@code found} covers, and adds them to it. Returns the last one, or 0 if a file is in the way. */
@@ -304,7 +327,8 @@ public final class TreeEdits {
         }
         found.put(path, context.transact(
                 List.of(new Mutation.Create(mount(), parent, BytePaths.name(path),
-                        NewInode.directory(0700).withCreator(Creator.NONE))))
+                        NewInode.directory(0700).withCreator(Creator.NONE)
+                                .withFacts(context.scan().claim(SourceFacts.NONE, true)))))
                 .getFirst().entry());
         return directory(found, path);
     }
@@ -325,10 +349,11 @@ public final class TreeEdits {
         }
     }
 
-    /** Stores the states of those paths that are stored as directories. */
-    public void setScanStates(Map<String, SourceFacts.ScanState> states) {
+    /** Stores the states of those paths that are stored as directories, and returns the excluded paths that have entries. */
+    public List<String> setScanStates(Map<String, SourceFacts.ScanState> states) {
         Refreshes refreshes = new Refreshes(context);
-        find(states.keySet()).forEach((path, stored) -> {
+        Map<String, Entry> found = find(states.keySet());
+        found.forEach((path, stored) -> {
             PathEntry entry = new PathEntry();
             entry.scanState = states.get(path);
             entry.losesConfirmation = entry.scanState != SourceFacts.ScanState.READ
@@ -341,6 +366,7 @@ public final class TreeEdits {
             }
         });
         refreshes.commit();
+        return found.keySet().stream().filter(path -> states.get(path) == SourceFacts.ScanState.EXCLUDED).toList();
     }
 
     /** Marks directories as unread. The top directory is marked only in the coverage of the scan. */

@@ -30,11 +30,6 @@ public interface TreeSource {
         conflict(entry, cause);
     }
 
-    /** Returns whether the writer counts the entries that the source lacks, if it does not delete them. */
-    default boolean countsStale() {
-        return false;
-    }
-
     /** Receives the labels that have returned to an inode from the {@link KeptLabels}. */
     default void received(long inode, List<Xattr> labels) {}
 

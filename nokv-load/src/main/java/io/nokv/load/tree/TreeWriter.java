@@ -80,6 +80,9 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
     @Override
     public void accept(PathEntry entry) {
         context.counters().merged.increment();
+        if (entry.linkTo == null && !entry.isDirectory()) {
+            context.counters().bytes.add(entry.initialSize());
+        }
         context.counters().invalidAcls.add(EntryAcls.correct(entry));
         context.scan().observe(entry);
         if (context.scan().kept().mayHave(entry)) {
@@ -159,7 +162,7 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
 
     /** Protects a name that another stage writes from being deleted. */
     private void keep(FileName name) {
-        if (context.options().delete() || (context.source().countsStale() && !top.empty)) {
+        if (context.options().delete() && !top.empty) {
             add(new Child(name, null), 1);
         }
     }
@@ -180,8 +183,7 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
         if (!returningDirectories.isEmpty() && returningDirectories.remove(BytePaths.of(directory.path))) {
             window.returning.add(BytePaths.of(directory.path));
         }
-        if (directory.hasPending() || directory.isPruned(context.options())
-                || (!top.empty && context.isListed(directory))) {
+        if (directory.hasPending() || (!top.empty && directory.isPruned(context.options()))) {
             window.segments.add(directory.seal(true));
         }
         window.closed.add(directory);

@@ -146,10 +146,9 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
         return isProtected;
     }
 
-    /** Returns whether the stored entries of a directory are compared with those of the source, to delete or to count the absent ones. */
+    /** Returns whether the stored entries of a directory are compared with those of the source, to delete the absent ones. */
     boolean isListed(Directory directory) {
-        return directory.isPruned(options)
-                || (source.countsStale() && !directory.empty && directory.entry != null && !directory.entry.isPartial);
+        return directory.isPruned(options);
     }
 
     /** Returns a page of a directory, or null if another client has removed it. */

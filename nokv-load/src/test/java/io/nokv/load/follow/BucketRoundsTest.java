@@ -29,6 +29,7 @@ import io.nokv.load.bucket.S3Events;
 import io.nokv.load.input.InputException;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.LoadOptions;
+import io.nokv.load.tree.ScanOrigin;
 import io.nokv.load.tree.ScanRecord;
 import io.nokv.load.tree.TargetDirectory;
 import io.nokv.testing.Await;
@@ -63,7 +64,7 @@ class BucketRoundsTest {
         namespace = database.namespace();
         TargetDirectory target = TargetDirectory.existing(namespace, MOUNT, new byte[]{'/'}, false);
         LoadOptions options = new LoadOptions(true, false, false, 50, 2);
-        target.scanWith(namespace, new ScanRecord.Settings("s3://b/", Import.Kind.FOLLOWER, options, true, _ -> {}));
+        target.scanWith(namespace, new ScanRecord.Settings(ScanOrigin.of("s3://b/"), Import.Kind.FOLLOWER, options, true, _ -> {}));
         Source claimed = namespace.sources().change(MOUNT, ROOT,
                 new SourceChange.Claim("s3://b/", "stdin", "f", 60_000));
         hints.setOpen(true);

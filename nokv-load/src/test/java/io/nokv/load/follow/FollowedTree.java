@@ -2,6 +2,7 @@ package io.nokv.load.follow;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,6 +13,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.KeptAttributes;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
@@ -19,6 +21,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ScanExclusions;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.fsmeta.api.TreePage;
@@ -26,16 +29,22 @@ import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.fsmeta.record.ImportRecord;
+import io.nokv.fsmeta.record.NumberRecord;
+import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.txn.CommitOutcome;
+import io.nokv.fsmeta.txn.Txn;
 import io.nokv.load.directory.Exclusion;
 import io.nokv.load.directory.ImportOptions;
 import io.nokv.load.directory.ImportReport;
 import io.nokv.load.directory.LocalMirror;
 import io.nokv.load.directory.LocalMirror.Watching;
+import io.nokv.load.directory.LocalOrigin;
 import io.nokv.load.directory.TreeImport;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.LoadOptions;
-import io.nokv.load.tree.ScanRecord;
+import io.nokv.load.tree.ScanOrigin;
 import io.nokv.load.tree.TargetDirectory;
 import io.nokv.testing.Await;
 import io.nokv.testing.Delays;
@@ -139,9 +148,37 @@ final class FollowedTree implements AutoCloseable {
 
     /** Imports any tree into the root of the mount. */
     ImportReport runImport(Path source, boolean deletes) {
+        return runImport(options(source).withDelete(deletes), LoadOptions.Reach.UNOWNED);
+    }
+
+    /** Adds a further source to the root of the mount, as release 0.9.0 did for an import without deletions. */
+    void merge(Path source) {
+        long mount = database.namespace().mount(MOUNT).id();
+        ScanOrigin origin = LocalOrigin.of(source.toString().getBytes(UTF_8), ScanOrigin.hostName(), Posix::open);
+        long number = 1 + namespace.sources().imports(MOUNT, 0).stream().mapToLong(Import::number).max().orElse(0);
+        try (Txn txn = database.runner.begin()) {
+            txn.put(ImportRecord.lastNumberKey(mount), NumberRecord.encode(RowKind.SOURCE, number));
+            txn.put(ImportRecord.key(mount, number),
+                    new ImportRecord(new Import(number, ROOT, origin.address(), Import.Kind.IMPORT, 1, Import.Coverage.NONE),
+                            origin.host(), origin.top(), false, ScanExclusions.NONE, "", "", false).encode());
+            assertInstanceOf(CommitOutcome.Committed.class, txn.commit());
+        }
+        runImport(source, false);
+    }
+
+    /** Imports the tree as the command does without options. */
+    ImportReport runDefaultImport() {
+        return runImport(options(), LoadOptions.Reach.OWN);
+    }
+
+    ImportReport runImport(Path source, LoadOptions.Reach reach) {
+        return runImport(options(source), reach);
+    }
+
+    ImportReport runImport(ImportOptions options, LoadOptions.Reach reach) {
         database.clock.passMillis(10);
-        ImportReport report = new TreeImport(interruptible(), options(source).withDelete(deletes),
-                LocalFile.temporarySpace(), this::openPosix).run();
+        ImportReport report = new TreeImport(interruptible(), options, LocalFile.temporarySpace(), this::openPosix)
+                .withReach(reach).run();
         report.warnings().stream().filter(warning -> warning.code() == WarningCode.GRANT_STATE)
                 .forEach(warning -> notices.add(warning.text()));
         return report;
@@ -215,7 +252,7 @@ final class FollowedTree implements AutoCloseable {
         hints = new Hints();
         follower = new Follower(interruptible(), TargetDirectory.existing(namespace, MOUNT, target(), false),
                 new Follower.Settings(MOUNT, "/" + subdirectory,
-                        ScanRecord.addressOf(top.resolve(subdirectory).toString().getBytes(UTF_8)),
+                        ScanOrigin.addressOf(top.resolve(subdirectory).toString().getBytes(UTF_8)),
                         !hasEvents ? Follower.NO_EVENTS : watching == Watching.NONE ? "stdin" : "inotify", "f",
                         3_600_000, 600_000, new LoadOptions(true, true, false, batch, 2)),
                 context -> new LocalMirror(options(), watching, context, LocalFile.temporarySpace(),

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.base.codec.ByteWriter;
-import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.BoundGrant;
@@ -23,6 +22,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ScanExclusions;
 import io.nokv.fsmeta.api.ScanStep;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Sources;
@@ -35,7 +35,7 @@ import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.load.directory.ImportReport;
 import io.nokv.load.directory.LocalMirror.Watching;
 import io.nokv.load.follow.FollowedFactsTest.Way;
-import io.nokv.load.tree.ScanRecord;
+import io.nokv.load.tree.LoadOptions;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -101,10 +101,18 @@ class RecordedScansTest {
         change(way, script);
     }
 
-    /** Starts a scan of a host's directory at the path of the tree, and returns the number of its source. */
-    private long beginOn(String host, long birthNs, boolean deletes) {
-        return tree.namespace.sources().scan(MOUNT, ROOT, new ScanStep.Begin("file://" + host + tree.top + "/",
-                Import.Kind.IMPORT, new Sources.Identity(2, birthNs), deletes, false, false)).owners().own();
+    /** Starts a scan of a host's directory at the path of the tree, and returns the number of its source, or 0 if the server rejects the scan. */
+    private long beginOn(String host, String kernel, long birthNs, boolean replaces) {
+        try {
+            return tree.namespace.sources().scan(MOUNT, ROOT,
+                    new ScanStep.Begin("file://" + host + tree.top + "/", Import.Kind.IMPORT,
+                            new Sources.Identity(2, birthNs), true, false, false, ScanExclusions.NONE, "", kernel,
+                            replaces, false))
+                    .owners().own();
+        } catch (NamespaceException e) {
+            assertEquals(Reason.ALREADY_EXISTS, e.reason());
+            return 0;
+        }
     }
 
     private List<String> addresses() {
@@ -115,16 +123,16 @@ class RecordedScansTest {
     void anImportThatDeletesNeverReplacesARunningFollowersSource() throws IOException {
         index(Way.EVENTS, "touch kept; mkdir ../scratch; touch ../scratch/other");
         Path scratch = tree.top.resolveSibling("scratch");
-        NamespaceException error = assertThrows(NamespaceException.class, () -> tree.runImport(scratch, true));
+        NamespaceException error = assertThrows(NamespaceException.class, 
+                () -> tree.runImport(scratch, LoadOptions.Reach.REPLACED));
         assertTrue(error.getMessage().contains("a running follower keeps another source"), error::getMessage);
         assertEquals(Set.of("kept"), tree.items().keySet());
         assertEquals(List.of(), tree.runImport(true).warnings());
 
         tree.stop();
-        assertEquals(List.of(WarningCode.REPLACED_SOURCE + " true"),
-                tree.runImport(scratch, true).warnings().stream()
-                        .map(warning -> warning.code() + " " + warning.text().contains("source file://" + tree.top))
-                        .toList());
+        assertEquals(Reason.ALREADY_EXISTS,
+                assertThrows(NamespaceException.class, () -> tree.runImport(scratch, true)).reason());
+        assertEquals(List.of(), tree.runImport(scratch, LoadOptions.Reach.REPLACED).warnings());
         assertEquals(Set.of("other"), tree.items().keySet());
         assertEquals(List.of(), tree.runImport(scratch, true).warnings());
     }
@@ -138,15 +146,14 @@ class RecordedScansTest {
         tree.runImport(false);
         assertEquals(List.of("file://" + tree.top + "/"), addresses());
 
-        long other = beginOn("other.example", 1, false);
-        assertEquals(
-                Set.of("file://other.example" + tree.top + "/", "file://" + ScanRecord.hostName() + tree.top + "/"),
-                Set.copyOf(addresses()));
-        assertEquals(other, beginOn("other.example", 3, true));
-        assertEquals(other, beginOn("renamed.example", 3, false));
-        // A job that deletes adds no source, even if each run has a new host name and a new copy.
-        assertEquals(other, beginOn("container.example", 4, true));
-        assertEquals(2, addresses().size());
+        assertEquals(0, beginOn("other.example", "first", 1, false));
+        long other = beginOn("other.example", "first", 1, true);
+        assertEquals(other, beginOn("other.example", "rebooted", 3, false));
+        assertEquals(other, beginOn("container.example", "rebooted", 3, false));
+        assertEquals(0, beginOn("clone.example", "of the clone", 3, false));
+        assertEquals(other, beginOn("nfs-client.example", "", 3, false));
+        assertEquals(0, beginOn("container.example", "", 4, false));
+        assertEquals(1, addresses().size());
     }
 
     @ParameterizedTest
@@ -189,7 +196,7 @@ class RecordedScansTest {
         tree.shell("for s in source b c d; do mkdir -p ../$s/shared; touch ../$s/shared/$s; done");
         List<Path> others = List.of(directory.resolve("b"), directory.resolve("c"));
         tree.runImport(false);
-        others.forEach(source -> tree.runImport(source, false));
+        others.forEach(tree::merge);
         if (way != Way.IMPORT) {
             tree.follow(way == Way.EVENTS ? Watching.INOTIFY : Watching.NONE);
         }
@@ -224,7 +231,7 @@ class RecordedScansTest {
         scanAfter.accept("mv shared ../new; mv ../away shared");
         assertFalse(tree.granted().contains(tree.stat("shared").inode()));
         tree.grant("shared");
-        tree.runImport(directory.resolve("d"), false);
+        tree.merge(directory.resolve("d"));
         assertFalse(tree.granted().contains(tree.stat("shared").inode()));
     }
 
@@ -342,7 +349,7 @@ class RecordedScansTest {
         }));
         tree.shell("mkdir out ../second; touch f ../second/other");
         tree.runImport(false);
-        tree.runImport(directory.resolve("second"), false);
+        tree.merge(directory.resolve("second"));
         tree.grant("out");
         tree.labelAll("f");
         tree.shell("rm f; mv out ..; mkdir out");

@@ -18,7 +18,7 @@ import io.nokv.fsmeta.api.Users;
 import io.nokv.load.directory.Exclusion;
 import io.nokv.load.directory.ImportReport;
 import io.nokv.load.directory.LocalMirror.Watching;
-import io.nokv.load.tree.ScanRecord;
+import io.nokv.load.tree.ScanOrigin;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -120,8 +120,8 @@ class SubdirectoryImportTest {
         importAsUserOfTeam();
         ScanStatus.Enclosing source = tree.importer.sources()
                 .scan(MOUNT, tree.stat(TEAM).inode(),
-                        new ScanStep.Begin("file://" + ScanRecord.hostName() + tree.top.resolve(TEAM) + "/",
-                                Import.Kind.IMPORT, ScanRecord.NO_TOP, false, false, true))
+                        new ScanStep.Begin("file://" + ScanOrigin.hostName() + tree.top.resolve(TEAM) + "/",
+                                Import.Kind.IMPORT, ScanOrigin.NO_TOP, false, false, true))
                 .owners().enclosing();
         assertEquals(new ScanStatus.Enclosing(0, TEAM,
                 new ScanExclusions(List.of(new ScanExclusions.Rule("", "*.{tmp,bak}"),

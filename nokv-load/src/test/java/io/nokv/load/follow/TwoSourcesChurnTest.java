@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A seeded churn of two trees that are merged into one directory. The scanner is no administrator, and in some rounds may not read one directory. After
+ * A seeded churn of two trees that an earlier release has merged into one directory. The scanner is no administrator, and in some rounds may not read one directory. After
  * each scan, three invariants must hold:
  *
  * <ul>
@@ -100,7 +100,7 @@ class TwoSourcesChurnTest {
             for (int i = 0; i < 2 * CHANGES_PER_ROUND; i++) {
                 create(source);
             }
-            tree.runImport(source, false);
+            tree.merge(source);
         }
         SHARED.forEach(path -> {
             users.create(path.replace('/', '_'), null, false);

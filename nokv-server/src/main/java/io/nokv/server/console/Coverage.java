@@ -26,15 +26,13 @@ record Coverage(@Nullable String path, List<Gap> gaps, List<AccessTimes> accessT
         UNLISTED,
         /** No scan of the source has finished. */
         UNFINISHED,
-        /** The source no longer has some entries. */
-        STALE,
         /** The scan has rejected keys of a bucket, or rows of a list. */
         REJECTED,
         /** A bucket has noncurrent versions. */
         NONCURRENT
     }
 
-    /** A cause of wrong totals. {@code count} is the number of stale entries, of rejected keys or of noncurrent bytes, and otherwise 0. */
+    /** A cause of wrong totals. {@code count} is the number of rejected keys or of noncurrent bytes, and otherwise 0. */
     record Gap(Kind kind, String path, long count) {}
 
     /** Whether a source records reads; null if that is unknown. {@code isList} marks a load. */
@@ -76,9 +74,6 @@ record Coverage(@Nullable String path, List<Gap> gaps, List<AccessTimes> accessT
         }
         if (scan.noncurrentBytes() > 0) {
             gaps.add(new Gap(Kind.NONCURRENT, source.path(), scan.noncurrentBytes()));
-        }
-        if (scan.staleEntries() > 0) {
-            gaps.add(new Gap(Kind.STALE, source.path(), scan.staleEntries()));
         }
     }
 }

@@ -28,7 +28,6 @@ function sentence({ kind, path, count: number }) {
     REJECTED: ['The last scan of ', name(path), ` rejected ${count(number, 'key or row', 'keys or rows')}, which no total counts.`],
     NONCURRENT: ['The bucket of ', name(path), ` also stores ${bytes(number)} of noncurrent versions, which no total counts.`],
     UNLISTED: ['The source of ', name(path), ' has more unreadable directories than are listed. Any total below it may miss entries.'],
-    STALE: [`${count(number, 'entry', 'entries')} below `, name(path), ` no longer ${number === 1 ? 'exists' : 'exist'} in the source. Import it with `, el('code', { class: 'option' }, '--delete'), '.'],
   }[kind];
 }
 
@@ -40,20 +39,20 @@ export class Coverage {
 
   /** Returns the mark for the total of a directory, or null. `scan` is the state of the directory itself. */
   mark(path, scan = 'READ') {
-    const isIncomplete = scan !== 'READ' || this.gaps.some((gap) => gap.kind !== 'STALE' && isWithin(gap.path, path));
+    const isIncomplete = scan !== 'READ' || this.gaps.some((gap) => isWithin(gap.path, path));
     return isIncomplete ? incompleteMark() : null;
   }
 
   /** Returns the mark for the total of the whole view, or null. */
   markOfTotal() {
-    return this.gaps.some((gap) => gap.kind !== 'STALE') ? incompleteMark() : null;
+    return this.gaps.length > 0 ? incompleteMark() : null;
   }
 
   /** Returns a warning that names the gaps, or null if there are none. The directory's own state has the warning of `scanWarning`. */
   warning() {
     const unread = this.gaps.filter((gap) => gap.kind === 'UNREAD' && gap.path !== this.path);
     const others = this.gaps.filter((gap) => gap.kind !== 'UNREAD');
-    return unread.length + others.length === 0 ? null : notice('warning', this.markOfTotal() === null ? 'The totals may be too high.' : 'The totals are incomplete.',
+    return unread.length + others.length === 0 ? null : notice('warning', 'The totals are incomplete.',
       unread.length === 0 ? null : el('p', {}, `The last scan could not read ${count(unread.length, 'directory', 'directories')}: `,
         ...unread.slice(0, MAX_NAMED).flatMap((gap, i) => [i === 0 ? '' : ', ', name(gap.path)]), unread.length > MAX_NAMED ? ', …' : '.'),
       ...others.slice(0, MAX_NAMED).map((gap) => el('p', {}, ...sentence(gap))),

@@ -32,12 +32,11 @@ function capacity({ capacity_bytes: size, free_bytes: free }, indexed) {
 }
 
 function coverage(source) {
-  const { mount, unread, unread_directories: missed, stale_entries: stale } = source;
+  const { mount, unread, unread_directories: missed } = source;
   return [el('p', {}, source.scanned_millis === null ? 'No scan has finished yet.' : missed === null ? 'Unknown' : missed === 0 ? 'The last scan read all directories.'
     : `The last scan could not read ${count(missed, 'directory', 'directories')}${unread.length === 0 ? '.' : ':'}`),
   unread.length === 0 ? null : el('ul', {}, ...unread.map((path) => el('li', {}, el('a', { href: to('files', { mount, path }) }, name(path)))),
     missed > unread.length ? el('li', { class: 'quiet' }, `and ${count(missed - unread.length)} more`) : null),
-  stale > 0 ? el('p', {}, `${count(stale, 'entry', 'entries')} no longer ${stale === 1 ? 'exists' : 'exist'} in the source. Import it with `, el('code', { class: 'option' }, '--delete'), '.') : null,
   source.rejected_keys > 0 ? el('p', {}, `It rejected ${count(source.rejected_keys, ...(source.kind === 'LOAD' ? ['row', 'rows'] : ['key', 'keys']))}, which no total counts.`) : null,
   source.noncurrent_bytes > 0 ? el('p', {}, `The bucket also stores ${bytes(source.noncurrent_bytes)} of noncurrent versions.`) : null,
   source.maintains_atime === false ? quiet('The source has no access times.') : null];

@@ -39,7 +39,7 @@ public record ImportRow(Import source, String path) {
                         .asNullable(),
                 count("entries", "Number of entries that this scan has found", Import.Coverage::entries),
                 count("stale_entries",
-                        "Number of stored entries that the source no longer has, and that a scan without --delete has left",
+                        "0 if the scan has deleted the entries that the source no longer has, and otherwise NULL",
                         Import.Coverage::staleEntries),
                 bigint("unread_directories", "Number of directories that this scan could not read",
                         (_, s) -> of(s).coverage().unreadDirectories()),

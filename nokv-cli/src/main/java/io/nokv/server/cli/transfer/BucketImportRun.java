@@ -1,21 +1,20 @@
 package io.nokv.server.cli.transfer;
 
-import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.load.bucket.BucketImport;
 import io.nokv.load.bucket.ObjectEntries;
 import io.nokv.load.tree.LoadCounters;
 import io.nokv.load.tree.LoadOptions;
+import io.nokv.load.tree.ScanOrigin;
 import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.Terminal;
 import java.util.Locale;
 
 /** One run of {@code nokv import s3://...}, with its progress and its summary. */
-record BucketImportRun(Terminal terminal, WriteArguments write) {
+record BucketImportRun(Terminal terminal, WriteArguments write, LoadOptions options) {
     /** Returns the exit code. */
-    int run(ObjectEntries objects, Namespace namespace, String mount, String path) {
+    int run(ObjectEntries objects, ScanOrigin origin, Namespace namespace, String mount, String path) {
         LoadCounters counters = new LoadCounters();
-        LoadOptions options = write.options(true);
         LoadSummary summary = new LoadSummary(terminal, counters, options);
         try (RejectedRows rejects = new RejectedRows(terminal, write.rejects)) {
             rejects.beginWriting();
@@ -24,7 +23,7 @@ record BucketImportRun(Terminal terminal, WriteArguments write) {
                     "importing: %,d objects listed, %,d entries processed", counters.read.sum(),
                     counters.merged.sum()))) {
                 rejected = new BucketImport(objects, namespace, options, counters, write.scratch(), rejects)
-                        .onReplacedSource(warning -> terminal.warn(WarningCode.REPLACED_SOURCE, warning))
+                        .withOrigin(origin)
                         .run(mount, NamespacePath.bytes(path));
             }
             summary.print(path, rejected, write.json);

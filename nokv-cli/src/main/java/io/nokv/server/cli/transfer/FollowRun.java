@@ -11,14 +11,17 @@ import io.nokv.load.bucket.S3Events;
 import io.nokv.load.bucket.Webhook;
 import io.nokv.load.directory.ImportOptions;
 import io.nokv.load.directory.LocalMirror;
+import io.nokv.load.directory.LocalOrigin;
 import io.nokv.load.directory.LocalParents;
+import io.nokv.load.directory.TreeImport;
 import io.nokv.load.follow.Follower;
 import io.nokv.load.follow.Hints;
 import io.nokv.load.follow.LineEvents;
 import io.nokv.load.follow.Mirror;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.tree.BytePaths;
-import io.nokv.load.tree.ScanRecord;
+import io.nokv.load.tree.LoadOptions;
+import io.nokv.load.tree.ScanOrigin;
 import io.nokv.load.tree.TargetDirectory;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.NamespacePath;
@@ -39,8 +42,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** One run of {@code nokv import --follow}. It ends with a signal, with the end of its input, or when its source is dropped. */
-record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write, Namespace namespace, String mount,
-        String path) {
+record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write, LoadOptions writing,
+        Namespace namespace, String mount, String path) {
     /** A follower that is killed is replaced after this time. A longer pause of a live one costs only a comparison, because its writes are fenced. */
     private static final long LEASE_MILLIS = 5_000;
     private static final long HANG_MILLIS = 5_000;
@@ -48,7 +51,10 @@ record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write
     /** The file systems whose changes all pass through this machine's kernel. */
     private static final String LOCAL_TYPES = "ext[234]|xfs|btrfs|zfs|f2fs|bcachefs|tmpfs|overlay";
 
-    int ofDirectory(ImportOptions source, String given) {
+    int ofDirectory(ImportOptions source, String given, String host) {
+        if (writing.deletesByDefault()) {
+            new TreeImport(namespace, source, write.scratch()).withHost(host).checkExclusions();
+        }
         Events events = follow.events(false);
         LocalMirror.Watching watching = events == Events.INOTIFY
                 ? LocalMirror.Watching.INOTIFY
@@ -60,10 +66,11 @@ record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write
         // The address identifies the source at a restart, so it is not resolved.
         String prefix = prefixOf(NativePath.bytes(NativePath.absolute(given)));
         List<String> prefixes = List.of(prefix, prefixOf(source.source()), prefixOf(ImportCommand.realPath(given)));
-        return run(ScanRecord.addressOf(BytePaths.bytes(prefix)), prefixes, new LocalParents(source, Posix::open),
+        String address = ScanOrigin.addressOf(BytePaths.bytes(prefix));
+        return run(LocalOrigin.of(source.source(), host, Posix::open).withAddress(address), prefixes, new LocalParents(source, Posix::open),
                 events, new Hints(),
                 context -> new LocalMirror(source, watching, context, write.scratch(),
-                        new LocalMirror.Host(ScanRecord.hostName(), Posix::open, HANG_MILLIS)));
+                        new LocalMirror.Host(ScanOrigin.hostName(), Posix::open, HANG_MILLIS)));
     }
 
     private static String prefixOf(byte[] directory) {
@@ -78,7 +85,7 @@ record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write
         }
     }
 
-    int ofBucket(ObjectEntries objects, S3Arguments s3) {
+    int ofBucket(ObjectEntries objects, ScanOrigin origin, S3Arguments s3) {
         Events events = follow.events(true);
         S3Events messages = new S3Events(objects.source(), new Hints());
         // A wrong address or wrong credentials end the command now. Later failures are retried.
@@ -93,21 +100,20 @@ record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write
                 opened.register(clients);
                 opened.register(new SqsEvents(follow.url(), clients, messages, this::notice));
             }
-            String address = objects.source().toString();
-            return run(address, List.of(BytePaths.of(address.getBytes(UTF_8))), TargetDirectory.Parents.NONE, events,
+            return run(origin, List.of(BytePaths.of(origin.address().getBytes(UTF_8))), TargetDirectory.Parents.NONE, events,
                     messages.hints(),
                     context -> new BucketMirror(objects, context, write.scratch()));
         }
     }
 
-    private int run(String address, List<String> prefixes, TargetDirectory.Parents parents, Events events, Hints hints,
+    private int run(ScanOrigin origin, List<String> prefixes, TargetDirectory.Parents parents, Events events, Hints hints,
             Function<Mirror.Context, Mirror> mirrors) {
         write.scratch();
         Follower follower = new Follower(namespace,
                 TargetDirectory.existing(namespace, mount, NamespacePath.bytes(path), false, parents),
-                new Follower.Settings(mount, path, address, events.name().toLowerCase(Locale.ROOT), name(),
-                        follow.compareMillis(events), LEASE_MILLIS, write.options(true)),
-                mirrors, hints, this::notice);
+                new Follower.Settings(mount, path, origin.address(), events.name().toLowerCase(Locale.ROOT), name(),
+                        follow.compareMillis(events), LEASE_MILLIS, writing),
+                mirrors, hints, this::notice).withOrigin(origin);
         if (events == Events.STDIN || events == Events.STDIN0) {
             Thread.ofPlatform().daemon().name("nokv-follow-input").start(
                     new LineEvents(terminal.in(), prefixes, events == Events.STDIN ? '\n' : '\0', hints, this::notice));
@@ -134,7 +140,7 @@ record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write
 
     /** Containers may share their host name and process id, so the name has a random part. */
     private static String name() {
-        return ScanRecord.hostName() + ":" + ProcessHandle.current().pid() + ":"
+        return ScanOrigin.hostName() + ":" + ProcessHandle.current().pid() + ":"
                 + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
     }
 

@@ -43,11 +43,6 @@ public final class ImportSummary {
                 "%,d bytes; %,d created, %,d updated, %,d deleted, %,d unchanged, %,d excluded, %,d disappeared, %,d failed",
                 report.bytes(), report.created(), report.updated(), report.deleted(), report.unchanged(),
                 report.excluded(), report.vanished(), report.failed());
-        if (report.stale() > 0) {
-            line(terminal,
-                    "%,d stale entries of %,d bytes are no longer in the source, and still count in totals; pass --delete to remove them",
-                    report.stale(), report.staleBytes());
-        }
         if (!report.retained().isEmpty()) {
             terminal.out().println(ControlCharacters.escape(report.retained()));
         }
@@ -78,11 +73,6 @@ public final class ImportSummary {
                 : counts.entrySet().stream()
                         .map(each -> String.format(Locale.ROOT, "%,d %s", each.getValue(), each.getKey()))
                         .collect(Collectors.joining(", ", "Entries: ", ".")));
-        if (report.stale() > 0) {
-            line(terminal,
-                    "The totals still count %s (%s) that the source no longer has; pass --delete to remove them.",
-                    Amounts.count(report.stale(), "entry", "entries"), Amounts.bytes(report.staleBytes()));
-        }
         if (!report.retained().isEmpty()) {
             terminal.out().println(ControlCharacters.escape(report.retained()));
         }
@@ -91,13 +81,12 @@ public final class ImportSummary {
     static Table table(ImportReport report, long databaseBytes) {
         Table table = new Table("entries", "directories", "files", "symlinks", "special", "links", "bytes", "created",
                 "updated", "deleted", "unchanged", "excluded", "vanished", "failed", "transactions", "elapsed_ms",
-                "database_bytes", "peak_heap_bytes", "stale", "stale_bytes");
+                "database_bytes", "peak_heap_bytes");
         table.row(report.entries(), report.directories(), report.files(), report.symlinks(), report.special(),
                 report.links(), report.bytes(), report.created(), report.updated(), report.deleted(),
                 report.unchanged(),
                 report.excluded(), report.vanished(), report.failed(), report.transactions(),
-                report.elapsedNanos() / 1_000_000, databaseBytes < 0 ? null : (Long) databaseBytes, HeapPeak.bytes(),
-                report.stale(), report.staleBytes());
+                report.elapsedNanos() / 1_000_000, databaseBytes < 0 ? null : (Long) databaseBytes, HeapPeak.bytes());
         return table;
     }
 

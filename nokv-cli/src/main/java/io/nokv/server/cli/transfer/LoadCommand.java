@@ -1,6 +1,5 @@
 package io.nokv.server.cli.transfer;
 
-import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -93,7 +92,7 @@ public final class LoadCommand implements Callable<Integer> {
         InputOptions inputOptions = input.options();
         LoadOptions options = write.options(sync).withAdoptBlobs(adoptBlobs);
         if (options.delete() && !sync) {
-            throw new CommandFailure(ExitCode.USAGE, (write.mirror ? "--mirror" : "--delete") + " requires --sync");
+            throw new CommandFailure(ExitCode.USAGE, write.deletingOption() + " requires --sync");
         }
         if (write.rejects != null && files.stream().anyMatch(this::isRejectsFile)) {
             throw new CommandFailure(ExitCode.USAGE,
@@ -145,7 +144,7 @@ public final class LoadCommand implements Callable<Integer> {
                             + ", which has \"last\": false")
                     + "; export it again, or pass --partial to load it as it is");
         }
-        if (!partial && (write.delete || write.mirror) && reader.obsoleteRows() == reader.rows()) {
+        if (!partial && write.deletingOption() != null && reader.obsoleteRows() == reader.rows()) {
             throw new InputException("nothing was changed: the list has only old versions and delete markers, so "
                     + "--delete would remove every entry; check the list, or pass --partial to load it as it is");
         }
@@ -157,7 +156,6 @@ public final class LoadCommand implements Callable<Integer> {
         try {
             new ListLoad(namespace, options, counters, notice -> StatusLine.print(terminal, notice))
                     .withAddress(address())
-                    .onReplacedSource(warning -> terminal.warn(WarningCode.REPLACED_SOURCE, warning))
                     .withPartial(partial)
                     .withGuessedFormat(input.options().format() == InputFormat.AUTO).run(list,
                             mount,

@@ -36,10 +36,11 @@ final class LoadSummary {
         }
         if (json) {
             Table table = new Table("rows", "created", "updated", "deleted", "unchanged", "rejected", "transactions",
-                    "elapsed_ms", "peak_heap_bytes", "matched_by_attributes");
+                    "elapsed_ms", "peak_heap_bytes", "matched_by_attributes", "bytes");
             table.row(counters.read.sum(), counters.created.sum(), counters.updated.sum(), counters.deleted.sum(),
                     counters.unchanged.sum(), rejected, counters.transactions.sum(),
-                    (System.nanoTime() - startNanos) / 1_000_000, HeapPeak.bytes(), counters.matchedByAttributes.sum());
+                    (System.nanoTime() - startNanos) / 1_000_000, HeapPeak.bytes(), counters.matchedByAttributes.sum(),
+                    counters.bytes.sum());
             table.print(terminal.out(), true);
             return;
         }
@@ -56,6 +57,7 @@ final class LoadSummary {
             changes += String.format(Locale.ROOT, ", %,d matched by attributes", counters.matchedByAttributes.sum());
         }
         terminal.out().println(String.format(Locale.ROOT, "%,d entries created", counters.created.sum())
-                + (options.sync() || counters.unchanged.sum() + counters.updated.sum() > 0 ? changes : ""));
+                + (options.sync() || counters.unchanged.sum() + counters.updated.sum() > 0 ? changes : "")
+                + String.format(Locale.ROOT, "; the files have %,d bytes", counters.bytes.sum()));
     }
 }

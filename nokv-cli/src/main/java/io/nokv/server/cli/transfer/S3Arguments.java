@@ -7,6 +7,8 @@ import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.S3Options;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.s3.S3Connection;
+import java.net.URI;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The options for {@code s3://} addresses, and the connection that they describe. */
@@ -18,6 +20,14 @@ final class S3Arguments extends S3Options implements AutoCloseable {
         if (given() && !S3Address.matches(address)) {
             throw new CommandFailure(ExitCode.USAGE, "the S3 options apply only to an s3:// address, not " + address);
         }
+    }
+
+    /** Returns the host and the port of the service, which tell buckets of one name apart. All endpoints of AWS have the same buckets. */
+    String endpointName() {
+        URI endpoint = settings().withDefaultEndpoint().endpoint();
+        return endpoint == null || endpoint.getHost().endsWith(".amazonaws.com")
+                ? "amazonaws.com"
+                : endpoint.getHost().toLowerCase(Locale.ROOT) + (endpoint.getPort() < 0 ? "" : ":" + endpoint.getPort());
     }
 
     /** Returns the connection. The first call loads the AWS SDK. */

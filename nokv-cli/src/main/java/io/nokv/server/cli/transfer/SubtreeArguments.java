@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 /** The options of {@code nokv import} that name parts of a source directory. */
 final class SubtreeArguments {
     @Option(names = "--exclude", paramLabel = "DIR", description = "Skips whichever directory is at this path, even if it is created later. "
-            + "A relative path starts at the working directory, or at the source if it would be outside the source. Can be repeated.")
+            + "A name without a slash, such as .git, matches at every depth. A relative path starts at the working directory, or at the source if it would be outside the source. Can be repeated.")
     private List<String> excluded = List.of();
 
     @Option(names = "--exclude-pattern", paramLabel = "GLOB", description = "Skips the entries whose names match, such as .snapshot or '*.tmp'. A pattern with a slash, such as '/*/cache', "
@@ -41,7 +41,7 @@ final class SubtreeArguments {
         return !excluded.isEmpty() || !patterns.isEmpty() || !forgotten.isEmpty();
     }
 
-    /** Returns the rules of the options, and one for the data directory if the command has opened one. */
+    /** Returns the rules of the options, of the kernel's file systems, and of the data directory if the command has opened one. */
     Set<Exclusion> exclusions(String source, @Nullable Path dataDirectory, Consumer<String> warnings) {
         Set<Exclusion> rules = new HashSet<>();
         for (String given : excluded) {
@@ -52,35 +52,41 @@ final class SubtreeArguments {
             }
             // A directory outside the source can be bind-mounted inside it.
             List<String> existing = Stream.of(directory, given).distinct()
-                    .filter(each -> path == null || Files.exists(Path.of(each))).toList();
+                    .filter(each -> (path == null && given.contains("/")) || Files.exists(Path.of(each))).toList();
             existing.forEach(each -> rules.add(aliasesOf(each)));
-            if (existing.isEmpty()) {
+            if (!given.contains("/") && !Set.of("", ".", "..").contains(given)) {
+                rules.add(patternOf("--exclude", given));
+            } else if (existing.isEmpty()) {
                 warnings.accept("the excluded directory " + Path.of(directory).toAbsolutePath() + " does not exist");
             }
         }
         for (String pattern : patterns) {
-            try {
-                rules.add(Exclusion.ofPattern(pattern));
-                warnIfAbsolute(source, pattern, warnings);
-                warnIfOutside(source, pattern, warnings);
-                if (Exclusion.hasLiteralBraces(pattern)) {
-                    warnings.accept("--exclude-pattern " + pattern
-                            + " matches its braces literally; repeat the option for each alternative");
-                }
-            } catch (IllegalArgumentException e) {
-                throw new CommandFailure(ExitCode.USAGE,
-                        "invalid --exclude-pattern " + pattern + ": " + e.getMessage());
+            rules.add(patternOf("--exclude-pattern", pattern));
+            warnIfAbsolute(source, pattern, warnings);
+            warnIfOutside(source, pattern, warnings);
+            if (Exclusion.hasLiteralBraces(pattern)) {
+                warnings.accept("--exclude-pattern " + pattern
+                        + " matches its braces literally; repeat the option for each alternative");
             }
         }
         if (RecordedExclusions.exceedLimit(rules)) {
             warnings.accept("the exclusions exceed " + ScanExclusions.MAX_BYTES
                     + " bytes and are not stored with the source; repeat them in each import of a subdirectory");
         }
+        rules.addAll(Exclusion.ofKernelFileSystems(ImportCommand.realPath(source)));
         if (dataDirectory != null && Files.exists(dataDirectory)) {
             Stream.of(dataDirectory, BlobDirectories.beside(dataDirectory)).filter(Files::exists)
                     .forEach(own -> rules.add(identify(own.toString())));
         }
         return rules;
+    }
+
+    private static Exclusion patternOf(String option, String pattern) {
+        try {
+            return Exclusion.ofPattern(pattern);
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(ExitCode.USAGE, "invalid " + option + " " + pattern + ": " + e.getMessage());
+        }
     }
 
     /** Resolves a relative path against the source if it leads outside the source from the working directory. Returns any other path unchanged. */

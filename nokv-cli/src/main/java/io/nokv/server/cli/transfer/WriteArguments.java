@@ -16,7 +16,10 @@ final class WriteArguments {
             + "created. It keeps the entries of other sources, and files whose bytes NoKV stores. nokv load also needs --sync.")
     boolean delete;
 
-    @Option(names = "--mirror", description = "Works like --delete, but also deletes the entries of other sources, and files whose bytes NoKV stores.")
+    @Option(names = "--replace", description = "Works like --delete, but also replaces a different source that has the target directory.")
+    boolean replace;
+
+    @Option(names = "--mirror", description = "Works like --replace, but also deletes the entries of nested sources, and files whose bytes NoKV stores.")
     boolean mirror;
 
     @Option(names = {"-n", "--dry-run"}, description = "Prints what would change, without changing anything.")
@@ -47,7 +50,14 @@ final class WriteArguments {
         if (inFlight < 1 || inFlight > 64) {
             throw new CommandFailure(ExitCode.USAGE, "--in-flight must be between 1 and 64, not " + inFlight);
         }
-        return new LoadOptions(sync, delete || mirror, dryRun, batch, inFlight).withMirror(mirror);
+        return new LoadOptions(sync, deletingOption() != null, dryRun, batch, inFlight).withReach(
+                mirror ? LoadOptions.Reach.ALL : replace ? LoadOptions.Reach.REPLACED : LoadOptions.Reach.UNOWNED);
+    }
+
+    /** Returns the widest of the options that request deletions, or null. */
+    @Nullable
+    String deletingOption() {
+        return mirror ? "--mirror" : replace ? "--replace" : delete ? "--delete" : null;
     }
 
     TemporarySpace scratch() {

@@ -115,7 +115,13 @@ public final class WireScans {
         if (step instanceof ScanStep.Begin begin) {
             out.getBeginBuilder().setAddress(begin.address()).setKind(kind(begin.kind())).setTop(identity(begin.top()))
                     .setDeletes(begin.deletes()).setMirrors(begin.mirrors()).setDryRun(begin.isDryRun())
-                    .setExclusions(exclusions(begin.exclusions()));
+                    .setExclusions(exclusions(begin.exclusions())).setAlias(begin.alias())
+                    .setInstance(begin.instance()).setReplaces(begin.replaces()).setStandsAlone(begin.standsAlone());
+        }
+        if (step instanceof ScanStep.Compare compare) {
+            RecordScanRequest.Compare.Builder listings = out.getCompareBuilder();
+            compare.listings().forEach(each -> listings.addDirectoriesBuilder().setInode(each.directory())
+                    .setEntries(each.entries()).setDigest(each.digest()));
         }
         if (step instanceof ScanStep.Finish finish) {
             out.getFinishBuilder().setNumber(finish.number()).setCoverage(coverage(finish.coverage()));
@@ -150,7 +156,10 @@ public final class WireScans {
         return switch (request.getStepCase()) {
             case BEGIN -> new ScanStep.Begin(begin.getAddress(), constant(Import.Kind.class, begin.getKind()),
                     identity(begin.getTop()), begin.getDeletes(), begin.getMirrors(), begin.getDryRun(),
-                    exclusions(begin.getExclusions()));
+                    exclusions(begin.getExclusions()), begin.getAlias(), begin.getInstance(), begin.getReplaces(),
+                    begin.getStandsAlone());
+            case COMPARE -> new ScanStep.Compare(request.getCompare().getDirectoriesList().stream()
+                    .map(each -> new ScanStep.Listing(each.getInode(), each.getEntries(), each.getDigest())).toList());
             case FINISH ->
                 new ScanStep.Finish(request.getFinish().getNumber(), coverage(request.getFinish().getCoverage()));
             case KEEP -> new ScanStep.Keep(keep.getDeparturesList().stream()
@@ -186,11 +195,13 @@ public final class WireScans {
 
     public static RecordScanResponse status(ScanStatus status) {
         RecordScanResponse.Builder out = RecordScanResponse.newBuilder().addAllKept(messages(status.kept()))
-                .addAllSuspended(status.suspended()).addAllResumed(status.resumed());
+                .addAllSuspended(status.suspended()).addAllResumed(status.resumed())
+                .addAllUnchanged(status.unchanged());
         ScanStatus.Owners owners = status.owners();
         out.getSourcesBuilder().setOwn(owners.own()).setLast(owners.last())
                 .addAllSeparate(new TreeSet<>(owners.separate()))
-                .addAllJoint(new TreeSet<>(owners.joint()));
+                .addAllJoint(new TreeSet<>(owners.joint())).setHasAccumulated(owners.history().hasAccumulated())
+                .setHasNewExclusions(owners.history().hasNewExclusions()).setIsMerged(owners.history().isMerged());
         ScanStatus.Enclosing enclosing = owners.enclosing();
         if (enclosing != null) {
             out.getSourcesBuilder().getEnclosingBuilder().setDirectory(enclosing.directory()).setPath(enclosing.path())
@@ -210,10 +221,13 @@ public final class WireScans {
                         owners.hasEnclosing()
                                 ? new ScanStatus.Enclosing(enclosing.getDirectory(), enclosing.getPath(),
                                         exclusions(enclosing.getExclusions()))
-                                : null),
+                                : null,
+                        new ScanStatus.History(owners.getHasAccumulated(), owners.getHasNewExclusions(),
+                                owners.getIsMerged())),
                 response.getAwaitedList().stream()
                         .map(each -> new ScanStatus.Awaited(identity(each.getIdentity()), each.getReusedEntry()))
                         .toList(),
-                ids(response.getKeptList()), response.getSuspendedList(), response.getResumedList());
+                ids(response.getKeptList()), response.getSuspendedList(), response.getResumedList(),
+                response.getUnchangedList());
     }
 }

@@ -144,7 +144,8 @@ public final class CreatePrimitive {
         rows.dentries.accept(Keys.dentry(m.mount, c.parent(), c.name()),
                 new DentryRecord.Embedded(inode, body).encode(c.parent()));
         rows.inodes.accept(Keys.inode(m.mount, inode), InodeRecord.Located.of(c.parent(), c.name(), body).encode());
-        effects.entries(c.parent(), 1, directory).charge(c.parent(), body);
+        effects.entries(c.parent(), 1, directory).charge(c.parent(), body).digest(c.parent(),
+                DirectoryDigests.ofNew(m, c.name(), body));
         if (Inodes.isTrash(c.parent())) {
             // Full quotas are why trees are removed.
             effects.ownedAnyway(body);

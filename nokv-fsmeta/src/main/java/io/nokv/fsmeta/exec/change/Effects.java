@@ -28,6 +28,7 @@ public final class Effects {
         long bytes;
         long inodes;
         long allocatedBytes;
+        long digest;
         /** The part of bytes and inodes that belongs to hard-linked inodes; {@link LinkedScopes} charges their scopes. */
         long linkedBytes;
         long linkedInodes;
@@ -92,6 +93,12 @@ public final class Effects {
         OnDirectory d = on(directory);
         d.mtimeNs = mtimeNs;
         d.ctimeNs = ctimeNs;
+        return this;
+    }
+
+    /** Adds to the {@linkplain DirectoryDigests digest} of a directory. */
+    Effects digest(long directory, long amount) {
+        on(directory).digest += amount;
         return this;
     }
 
@@ -295,6 +302,9 @@ public final class Effects {
         }
         if (d.allocatedBytes != 0) {
             deltas.add(Delta.add(DirectoryState.ALLOCATED_BYTES, d.allocatedBytes));
+        }
+        if (d.digest != 0) {
+            deltas.addAll(DirectoryDigests.deltas(d.digest));
         }
         if (d.subdirectories > 0) {
             DirectoryState state = m.reads.requireDirectory(directory).state();

@@ -72,6 +72,7 @@ final class LinkPrimitive {
         }
         m.txn.put(Keys.dentry(m.mount, at.parent(), at.name()),
                 new DentryRecord.Remote(inode, body.type()).encode(at.parent()));
+        DirectoryDigests.nameRemoved(m, dentry);
         m.txn.insert(Keys.linkName(m.mount, inode, at.parent(), at.name()), LinkNameRecord.encode());
         return new InodeRecord.Whole(body, 1, at.parent());
     }

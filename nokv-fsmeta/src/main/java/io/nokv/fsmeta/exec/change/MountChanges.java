@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.change;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.memory.BoundedCache;
 import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.Actor;
@@ -74,6 +75,7 @@ public final class MountChanges {
     private boolean treesChanged;
     private boolean orphansChanged;
     private boolean directoriesMoved;
+    private boolean hasDigests;
     /** The remote reads of a transaction with many steps; null otherwise. */
     private RemoteReads batched;
     private @Nullable String removalPrefix;
@@ -343,6 +345,12 @@ public final class MountChanges {
         if (privateEntries().compareTo(kinds) < 0) {
             putMountRow(state.record().withPrivateEntries(kinds));
         }
+    }
+
+    /** Returns whether directories have {@link DirectoryDigests}. */
+    boolean hasDigests() {
+        hasDigests = hasDigests || changes.shared.runner.isActive(FormatFeature.DIRECTORY_DIGESTS);
+        return hasDigests;
     }
 
     /** Whether files may be open. */

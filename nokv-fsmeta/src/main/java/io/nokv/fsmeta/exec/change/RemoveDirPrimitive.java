@@ -23,6 +23,7 @@ final class RemoveDirPrimitive {
         Effects effects = new Effects(m).entries(r.parent(), -1, true);
         Removal.ofDirectory(m, effects, found);
         m.txn.delete(Keys.dentry(m.mount, r.parent(), r.name()));
+        DirectoryDigests.nameRemoved(m, found);
         effects.write();
         m.event(WatchEvent.Kind.REMOVED, r.parent(), r.name(), found.inode());
         return new MutationResult(0, removed, null, true);

@@ -123,6 +123,7 @@ final class RenamePrimitive {
     /** Takes the target away; its dentry is replaced afterwards. Whether an inode went. */
     private static boolean remove(MountChanges m, Effects effects, Found to) {
         effects.entries(to.parent(), -1, to.isDirectory());
+        DirectoryDigests.nameRemoved(m, to);
         boolean gone = true;
         if (to.isDirectory()) {
             Removal.ofDirectory(m, effects, to);
@@ -150,6 +151,7 @@ final class RenamePrimitive {
             boolean mustBeAbsent, boolean touches) {
         long inode = moved.inode();
         m.pathsChanged(inode, moved.record().type());
+        DirectoryDigests.nameRemoved(m, moved);
         effects.entries(moved.parent(), -1, moved.isDirectory()).entries(toParent, 1, moved.isDirectory());
         DentryRecord dentry = switch (moved.record()) {
             case DentryRecord.Embedded e -> {

@@ -43,6 +43,7 @@ final class SetAttrPrimitive {
                 InodeBody after = refreshed(m, s, before, dentry.version());
                 m.changes.txn.put(Keys.dentry(m.mount, at.parent(), at.name()),
                         new DentryRecord.Embedded(s.inode(), after).encode(at.parent()));
+                DirectoryDigests.attributesWritten(m, at.parent(), before);
                 effects.reallocate(at.parent(), before, after);
             }
             case InodeRecord.Whole whole -> {
@@ -78,6 +79,7 @@ final class SetAttrPrimitive {
                     m.txn.put(Keys.dentry(m.mount, at.parent(), at.name()),
                             new DentryRecord.Embedded(s.inode(), after).encode(at.parent()));
                 }
+                DirectoryDigests.attributesWritten(m, at.parent(), before);
                 if (s.mode() != null || s.uid() != null || s.gid() != null) {
                     m.accessChanged(s.inode(), at, after);
                 }
@@ -124,9 +126,12 @@ final class SetAttrPrimitive {
         m.txn.put(key, switch (found.record()) {
             case InodeRecord.Whole whole ->
                 new InodeRecord.Whole(whole.body().rewritten(), whole.links(), whole.home()).encode();
-            case InodeRecord.Located(long parent, FileName name, _) -> new DentryRecord.Embedded(inode,
-                    ((DentryRecord.Embedded) m.reads.requireDentry(parent, name).record()).body().rewritten())
-                    .encode(parent);
+            case InodeRecord.Located(long parent, FileName name, _) -> {
+                InodeBody body = ((DentryRecord.Embedded) m.reads.requireDentry(parent, name).record()).body();
+                // The row may overwrite a concurrent refresh.
+                DirectoryDigests.attributesWritten(m, parent, body);
+                yield new DentryRecord.Embedded(inode, body.rewritten()).encode(parent);
+            }
         });
         if (notifies && at == null) {
             Removal.changedAtOtherNames(m, inode, 0, null);

@@ -55,6 +55,7 @@ final class UnlinkPrimitive {
         }
         Entry removed = m.reads.entry(found);
         m.txn.delete(Keys.dentry(m.mount, u.parent(), u.name()));
+        DirectoryDigests.nameRemoved(m, found);
         boolean gone = Removal.ofName(m, effects.entries(u.parent(), -1, false), found);
         m.event(WatchEvent.Kind.REMOVED, u.parent(), u.name(), found.inode());
         return new MutationResult(0, removed, null, gone);

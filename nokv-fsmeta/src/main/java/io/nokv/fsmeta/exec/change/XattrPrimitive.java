@@ -150,6 +150,7 @@ public final class XattrPrimitive {
 
     private static void writeDentry(MountChanges m, long parent, FileName name, long inode, InodeBody body,
             BiConsumer<byte[], byte[]> rows) {
+        DirectoryDigests.attributesWritten(m, parent, body);
         rows.accept(Keys.dentry(m.mount, parent, name), new DentryRecord.Embedded(inode, body).encode(parent));
         m.event(WatchEvent.Kind.CHANGED, parent, name, inode);
     }

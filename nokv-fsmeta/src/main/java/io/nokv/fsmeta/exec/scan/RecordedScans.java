@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.scan;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.KeptAttributes;
 import io.nokv.fsmeta.api.Namespace;
@@ -11,19 +12,24 @@ import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.exec.auth.GrantStates;
+import io.nokv.fsmeta.exec.change.DirectoryDigests;
 import io.nokv.fsmeta.exec.mount.OwnedInventory;
 import io.nokv.fsmeta.exec.mount.SourceTable;
 import io.nokv.fsmeta.exec.quota.Quotas;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.SettingsRows;
+import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.usage.QuotaRecord;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The {@link Sources} of an executor. It runs the steps of scans, and leaves the leases of followers to the {@link SourceTable}. Thread-safe. */
 public record RecordedScans(SourceTable followers, GrantStates grants, Quotas quotas) implements Sources {
@@ -83,8 +89,12 @@ public record RecordedScans(SourceTable followers, GrantStates grants, Quotas qu
         List<GrantStates.Transition> transitions = List.of();
         switch (step) {
             case ScanStep.Begin begin -> owners = begin.isDryRun()
-                    ? new ImportRows(latest, top).begin(null, begin, now)
-                    : commit(mount, (txn, reads) -> new ImportRows(reads, top).begin(txn, begin, now));
+                    ? new ScanStart(latest, top, begin, now).run(null)
+                    : commit(mount, (txn, reads) -> new ScanStart(reads, top, begin, now).run(txn));
+            case ScanStep.Compare compare -> {
+                requireBatch(compare.listings().size());
+                return new ScanStatus(owners, List.of(), kept, List.of(), List.of(), unchanged(mount, compare));
+            }
             case ScanStep.Finish finish -> {
                 return commit(mount, (txn, reads) -> {
                     new ImportRows(reads, top).finish(txn, finish);
@@ -134,6 +144,24 @@ public record RecordedScans(SourceTable followers, GrantStates grants, Quotas qu
             followers.mounts().admit(txn, reads.mount, mount);
             return body.apply(txn, reads);
         }).value();
+    }
+
+    /** Returns the directories that equal their listings. It commits only if it corrects a digest. */
+    private List<Long> unchanged(String mount, ScanStep.Compare compare) {
+        List<ScanStep.Listing> listings = compare.listings().stream()
+                .filter(each -> each.directory() > 0 && Inodes.mayBeDirectory(each.directory())).toList();
+        if (listings.isEmpty() || !followers.runner().isActive(FormatFeature.DIRECTORY_DIGESTS)) {
+            return List.of();
+        }
+        return commit(mount, (txn, reads) -> {
+            List<byte[]> states = txn
+                    .multiGet(listings.stream().map(each -> Keys.directory(reads.mount, each.directory())).toList());
+            Set<Long> seen = new HashSet<>();
+            return IntStream.range(0, listings.size())
+                    .filter(i -> states.get(i) != null && seen.add(listings.get(i).directory())
+                            && DirectoryDigests.matches(txn, reads.mount, states.get(i), listings.get(i)))
+                    .mapToObj(i -> listings.get(i).directory()).toList();
+        });
     }
 
     /** Stores the rows in transactions of a bounded size. A step without custom attributes commits nothing. */

@@ -26,6 +26,8 @@ public record DirectoryState(long entries, long subdirectories, long mtimeNs, lo
     public static final int BYTES = 5;
     public static final int INODES = 6;
     public static final int ALLOCATED_BYTES = 7;
+    /** The counter of an imported directory's digest. The record omits it, so a rewrite of the whole row invalidates the digest. */
+    public static final int DIGEST = 8;
 
     public DirectoryState(long entries, long subdirectories, long mtimeNs, long ctimeNs, long nextInode, long bytes,
             long inodes) {

@@ -13,7 +13,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.ScanStep;
 import io.nokv.fsmeta.client.NamespaceClient;
-import io.nokv.load.tree.ScanRecord;
+import io.nokv.load.tree.ScanOrigin;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
@@ -124,9 +124,9 @@ class RealPathsTest {
         ok("load ./list.csv --path /list");
         assertEquals("/d|~/a/d /d/f|~/a/d/f /link|~/a/link /list|null /list/listed|null /nested|null /nested/b|~/b"
                 + " /nested/b/g|~/b/g /x y|~/a/x y", sql("SELECT path, source_path FROM files ORDER BY path"));
-        assertEquals(ScanRecord.hostName(),
+        assertEquals(ScanOrigin.hostName(),
                 sql("SELECT DISTINCT source_host FROM files WHERE source_path IS NOT NULL"));
-        assertEquals(ScanRecord.hostName(), sql("SELECT host FROM nokv.imports WHERE path = '/'"));
+        assertEquals(ScanOrigin.hostName(), sql("SELECT host FROM nokv.imports WHERE path = '/'"));
         assertEquals("~/b/g", sql("SELECT t.source_path FROM (SELECT * FROM files WHERE name = 'g') t"));
         assertEquals("own", sql("SELECT source_path FROM files, (VALUES ('own')) v (source_path) WHERE name = 'g'"));
         sql("DELETE FROM files WHERE source_path = '~/b/g'");
@@ -346,7 +346,7 @@ class RealPathsTest {
         try (NamespaceClient client = NamespaceClient.connect("127.0.0.1",
                 Integer.parseInt(server.grpcAddress().replaceAll(".*:", "")))) {
             long number = client.sources().scan("default", Namespace.ROOT_INODE,
-                    new ScanStep.Begin("file://far/home/", Import.Kind.IMPORT, ScanRecord.NO_TOP, false, false, false))
+                    new ScanStep.Begin("file://far/home/", Import.Kind.IMPORT, ScanOrigin.NO_TOP, false, false, false))
                     .owners().own();
             assertEquals("far", client.sources().imports("default", 0).getFirst().host());
             client.sources().scan("default", Namespace.ROOT_INODE, new ScanStep.Drop(number));
