@@ -13,6 +13,7 @@ import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.fsmeta.api.SourceHealth.Problem;
+import io.nokv.fsmeta.api.SourcePaths;
 import io.nokv.fsmeta.api.SourceScans;
 import io.nokv.fsmeta.api.Sources;
 import java.util.LinkedHashMap;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * The sources as one user has them. A user who sees a directory sees its source and may wait for it. A grant below a followed directory shows as a
  * source of its own, without anything about the rest of the tree. Following takes the right to write the whole tree.
  */
-record GuardedSources(LocalNamespace all, Rights rights) implements Sources {
+record GuardedSources(LocalNamespace all, Rights rights) implements Sources, SourcePaths.Restricted {
     static final String HIDDEN = Import.HIDDEN;
     /** A message may name any file or quota of the source, and the source's own path. */
     private static final String HIDDEN_PROBLEM = "the follower reports a problem";
@@ -97,6 +98,11 @@ record GuardedSources(LocalNamespace all, Rights rights) implements Sources {
     @Override
     public List<Import> imports(String mount, long version) {
         return new GuardedScans(all, rights, mount).imports(version);
+    }
+
+    @Override
+    public List<SourcePaths.Prefix> grantedPrefixes(String mount, long version) {
+        return GrantedPrefixes.list(all, rights, mount, version);
     }
 
     @Override

@@ -16,7 +16,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The path functions over the views of one execution. */
-record StatementPaths(Execution x) implements PathFunctions {
+public record StatementPaths(Execution x) implements PathFunctions {
     @Override
     public @Nullable String pathOf(String mount, long inode, long version) {
         x.tick();
@@ -48,7 +48,7 @@ record StatementPaths(Execution x) implements PathFunctions {
             Attributes found = x.views().at(version).batchGetAttr(mount, List.of(inode)).getFirst();
             return found == null ? null : Strings.emptyToNull(found.creator().name());
         } else if (ofSource != null) {
-            SourcePaths.Place place = sourcePaths(x.views().at(version), mount).of(inode, column.substring(slash));
+            SourcePaths.Place place = sourcePaths(x, version, mount).of(inode, column.substring(slash));
             return place == null
                     ? null
                     : ofSource == SourceColumn.SOURCE_PATH ? place.path() : Strings.emptyToNull(place.host());
@@ -64,7 +64,9 @@ record StatementPaths(Execution x) implements PathFunctions {
                 _ -> x.namespace().mount(mount).has(MountOption.PRIVATE_FILES));
     }
 
-    private SourcePaths sourcePaths(NamespaceView view, String mount) {
+    /** Returns the real paths of a mount at a version. The whole execution shares them. */
+    public static SourcePaths sourcePaths(Execution x, long version, String mount) {
+        NamespaceView view = x.views().at(version);
         return x.memos().<Map<List<Object>, SourcePaths>>stateOf(SourcePaths.class, HashMap::new).computeIfAbsent(
                 List.of(view.version(), mount), _ -> new SourcePaths(x.namespace().sources(), view, mount));
     }

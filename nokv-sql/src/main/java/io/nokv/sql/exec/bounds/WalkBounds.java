@@ -36,7 +36,12 @@ public record WalkBounds(List<ColumnRange> paths, @Nullable Expr glob, List<Colu
 
     /** Returns the paths as sorted, disjoint ranges. */
     public List<PathRange> ranges(Frame frame) {
-        return paths.stream().map(range -> range.in(PATHS, frame)).reduce(PathRange::intersection)
+        return intersection(paths, frame);
+    }
+
+    /** Returns the texts that are in each of some ranges, as sorted, disjoint ranges. */
+    public static List<PathRange> intersection(List<ColumnRange> ranges, Frame frame) {
+        return ranges.stream().map(range -> range.in(PATHS, frame)).reduce(PathRange::intersection)
                 .orElse(List.of(PathRange.ALL));
     }
 

@@ -18,6 +18,8 @@ import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.StatementFragments;
+import io.nokv.sql.exec.StatementPaths;
+import io.nokv.sql.exec.bounds.ColumnRange;
 import io.nokv.sql.exec.bounds.KeyBounds;
 import io.nokv.sql.exec.bounds.KeyRanges;
 import io.nokv.sql.exec.bounds.PathRange;
@@ -123,12 +125,19 @@ public final class FileScan implements Operator {
 
     /**
      * Returns a finder that walks the tree in the order of the paths.
-     *
+     * @param realPaths the ranges of {@code source_path}; single values are looked up instead
      * @param filter is checked on the entries before their paths are built
      */
-    public static Finder byWalk(WalkBounds bounds, List<Condition> filter) {
+    public static Finder byWalk(WalkBounds bounds, List<ColumnRange> realPaths, List<Condition> filter) {
         return at -> {
             Execution x = at.execution;
+            List<PathRange> ranges = ranges(at, bounds, realPaths);
+            // No condition may fail on a row outside the other bounds.
+            List<String> points = realPaths.isEmpty() || bounds.glob() != null || bounds.parent() != null
+                    || !bounds.depths().isEmpty() ? null : RealPathRanges.points(ranges);
+            if (points != null) {
+                return lookUp(at, points, paths -> at.reader.lookUp(paths, at.columns));
+            }
             AccessPath.WALK.record(x);
             PathGlob glob = bounds.pattern(x);
             long depth = bounds.maxDepth(x);
@@ -143,8 +152,17 @@ public final class FileScan implements Operator {
             List<Condition> bound = BlockConditions.bind(filter, x, at.mount);
             Map<String, Long> starts = roots;
             FileWalk.Options options = at.walkOptions(listing -> at.accepts(bound, listing), glob, depth);
-            return FileRows.concat(bounds.ranges(x).iterator(), range -> walk(at, starts, range, options));
+            return FileRows.concat(ranges.iterator(), range -> walk(at, starts, range, options));
         };
+    }
+
+    private static List<PathRange> ranges(Target at, WalkBounds bounds, List<ColumnRange> realPaths) {
+        Execution x = at.execution;
+        if (realPaths.isEmpty()) {
+            return bounds.ranges(x);
+        }
+        return PathRange.intersection(bounds.ranges(x), RealPathRanges.toPaths(WalkBounds.intersection(realPaths, x),
+                StatementPaths.sourcePaths(x, at.view.version(), at.mount).prefixes(), x::tick));
     }
 
     /** Returns the rows below some directories, which are given by their paths. Only the walks of nested directories need to be merged. */

@@ -1,5 +1,6 @@
 package io.nokv.sql.plan.condition;
 
+import io.nokv.sql.catalog.SourceColumn;
 import io.nokv.sql.composite.ArrayQuantifier;
 import io.nokv.sql.dataset.DatasetFunctions;
 import io.nokv.sql.exec.bounds.ColumnRange;
@@ -8,6 +9,7 @@ import io.nokv.sql.expr.Conditions;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.expr.Like;
+import io.nokv.sql.parse.FunctionOperator;
 import io.nokv.sql.plan.condition.Fact.Subject;
 import io.nokv.sql.row.RowComparison;
 import io.nokv.sql.typing.ComparisonRules;
@@ -60,6 +62,9 @@ final class ConditionAnalyzer {
         List<Fact> facts = boundsOf(condition);
         if (offset == 0 && (xattrs >= 0 || attributeText >= 0)) {
             addValueTest(condition, facts);
+        }
+        if (offset == 0 && xattrs >= 0 && RexUtil.findOperatorCall(FunctionOperator.CONTENT_OF, condition) != null) {
+            addRealPaths(condition, facts);
         }
         return facts;
     }
@@ -134,7 +139,8 @@ final class ConditionAnalyzer {
     }
 
     private boolean isNullable(Subject subject) {
-        return subject.attribute() != null || rowType.getFieldList().get(subject.column()).getType().isNullable();
+        return subject.attribute() != null || subject.column() == rowType.getFieldCount()
+                || rowType.getFieldList().get(subject.column()).getType().isNullable();
     }
 
     private static Expr compile(RexNode node) {
@@ -356,6 +362,39 @@ final class ConditionAnalyzer {
             facts.add(new Fact.TextPattern(condition, column.getIndex() - offset, like,
                     negated != ((SqlLikeOperator) call.getOperator()).isNegated()));
         }
+    }
+
+    // ---- real paths -------------------------------------------------------------------------------------------
+
+    /** Analyzes a condition as if {@code source_path} were a further column of the table. */
+    private void addRealPaths(RexNode condition, List<Fact> facts) {
+        int column = rowType.getFieldCount();
+        RexNode replaced = condition.accept(new RexShuttle() {
+            @Override
+            public RexNode visitCall(RexCall call) {
+                return isSourcePath(call) ? new RexInputRef(column, call.getType()) : super.visitCall(call);
+            }
+        });
+        for (Fact fact : boundsOf(replaced)) {
+            if (fact instanceof Restriction bound && bound.subject().column() == column && bound.selective()
+                    && bound.isDeterministic() && !bound.range().withNull() && !bound.spans().contains(EVERY_VALUE)) {
+                facts.add(new Fact.RealPath(condition, bound.range()));
+            }
+        }
+    }
+
+    /** Returns whether a call is the one by which the resolver has replaced {@code source_path} of this table. */
+    private boolean isSourcePath(RexCall call) {
+        List<RexNode> operands = call.getOperands();
+        return call.getOperator().equals(FunctionOperator.CONTENT_OF) && isColumn(operands.getFirst(), "mount")
+                && operands.get(2) instanceof RexCall name && name.getOperator().getName().equals("||")
+                && SourceColumn.SOURCE_PATH.name().equalsIgnoreCase(constantText(name.getOperands().getFirst()))
+                && isColumn(name.getOperands().getLast(), "path");
+    }
+
+    private boolean isColumn(RexNode node, String name) {
+        Subject subject = subjectOf(node);
+        return subject != null && subject.column() == rowType.getFieldNames().indexOf(name);
     }
 
     // ---- extended attributes ----------------------------------------------------------------------------------

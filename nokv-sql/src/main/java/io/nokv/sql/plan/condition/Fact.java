@@ -1,5 +1,6 @@
 package io.nokv.sql.plan.condition;
 
+import io.nokv.sql.exec.bounds.ColumnRange;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.Like;
 import java.util.List;
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One thing that a condition says about the rows of a table. A condition can have several facts, or none. */
 public sealed interface Fact permits Restriction, Fact.TextPattern, Fact.Glob, Fact.RowBound, Fact.Disjunction,
-        Fact.Containment, Fact.ValueTest {
+        Fact.Containment, Fact.ValueTest, Fact.RealPath {
     RexNode condition();
 
     /**
@@ -39,6 +40,9 @@ public sealed interface Fact permits Restriction, Fact.TextPattern, Fact.Glob, F
             return values.subList(0, count);
         }
     }
+
+    /** The condition holds only if the system column {@code source_path} of {@code files} is in a range. */
+    record RealPath(RexNode condition, ColumnRange range) implements Fact {}
 
     /** The condition is an OR. */
     record Disjunction(RexNode condition, List<TableConditions> branches) implements Fact {}

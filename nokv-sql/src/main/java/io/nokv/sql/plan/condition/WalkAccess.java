@@ -1,6 +1,7 @@
 package io.nokv.sql.plan.condition;
 
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.exec.bounds.ColumnRange;
 import io.nokv.sql.exec.bounds.WalkBounds;
 import io.nokv.sql.expr.Expr;
 import java.util.List;
@@ -12,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a tree that a walk of {@code files} or SUBTREE reads. Every condition is still checked on the rows.
- *
+ * @param realPaths the ranges that the {@code source_path} of a row must be in
  * @param used the conditions from which the bounds were taken
  */
-public record WalkAccess(WalkBounds bounds, List<RexNode> used) {
+public record WalkAccess(WalkBounds bounds, List<ColumnRange> realPaths, List<RexNode> used) {
     /**
      * Returns the bounds that the conditions give.
      *
@@ -30,13 +31,15 @@ public record WalkAccess(WalkBounds bounds, List<RexNode> used) {
                 .filter(each -> each.spans().stream().allMatch(span -> span.high() != null)).toList();
         List<Restriction> parent = conditions.on(conditions.column("parent")).stream()
                 .filter(each -> byParent && each.isOnePoint()).limit(1).toList();
+        List<Fact.RealPath> real = conditions.facts(Fact.RealPath.class);
         return new WalkAccess(
                 new WalkBounds(paths.stream().map(Restriction::range).toList(),
                         glob.isEmpty() ? null : glob.getFirst().pattern(),
                         depths.stream().map(Restriction::range).toList(),
                         parent.isEmpty() ? null : parent.getFirst().spans().getFirst().low()),
-                Stream.of(paths, glob, depths, parent).<Fact>flatMap(List::stream).map(Fact::condition).distinct()
-                        .toList());
+                real.stream().map(Fact.RealPath::range).toList(),
+                Stream.of(paths, real, glob, depths, parent).<Fact>flatMap(List::stream).map(Fact::condition)
+                        .distinct().toList());
     }
 
     /** Returns whether the walk is limited to a directory, a prefix, a closed range or a pattern. */

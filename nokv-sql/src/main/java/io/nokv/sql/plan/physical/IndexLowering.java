@@ -121,7 +121,7 @@ final class IndexLowering {
         }
         WalkAccess walk = source.table() == NamespaceTable.FILES
                 ? WalkAccess.of(access.residual(), true)
-                : new WalkAccess(WalkBounds.NONE, List.of());
+                : new WalkAccess(WalkBounds.NONE, List.of(), List.of());
         // A scan evaluates no condition outside its bounds. Neither must the index, because a condition can fail.
         TableConditions conditions = access.residual().startingWith(walk.used());
         return walk.bounds().parent() != null

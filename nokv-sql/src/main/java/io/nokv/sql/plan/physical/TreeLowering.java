@@ -88,7 +88,7 @@ final class TreeLowering {
         WalkAccess walk = WalkAccess.of(conditions, true);
         BlockLowering.TreeFilter filter = BlockLowering.ofTree(NamespaceTable.FILES.columns(), conditions, text);
         TreeScan.Filter scanned = scannedFiles(walk.bounds());
-        FileScan.Finder finder = FileScan.byWalk(walk.bounds(), filter.cheap());
+        FileScan.Finder finder = FileScan.byWalk(walk.bounds(), walk.realPaths(), filter.cheap());
         FileScan walked = scan.apply(scanned == null
                 ? finder
                 : SwitchingWalk.finder(scan.apply(finder).asScan(scanned), AccessChoice::switchRule, finder));

@@ -260,6 +260,26 @@ class RealPathsTest {
     }
 
     @Test
+    void aGrantBelowTheTargetGivesTheRealPathsThatEqualThePaths() throws Exception {
+        shell("mkdir -p a/{team/d,old/deep,secret} b; touch a/{team/{d/f,g},old/deep/h,secret/s} b/merged");
+        ok("import ./a --same-path");
+        ok("import ./b --path " + directory + "/a/team/inner");
+        createUsers();
+        sql("GRANT ALL ON DIRECTORY '~/a/team' TO ada");
+        sql("GRANT SELECT ON DIRECTORY '~/a/old/deep' TO ada");
+        sql("UPDATE files SET path = '~/a/new' WHERE path = '~/a/old'");
+        sql("UPDATE files SET path = '~/a/team/g2' WHERE path = '~/a/team/g'");
+        assertEquals("~/a/new/deep/h|null|f ~/a/team/d/f|~/a/team/d/f|f ~/a/team/g2|null|f"
+                + " ~/a/team/inner/merged|~/b/merged|t", sql("ada",
+                        "SELECT path, source_path, source_host IS NOT NULL FROM files WHERE type = 'FILE' ORDER BY 1"));
+        assertEquals("~/a/team/d ~/a/team/d/f",
+                sql("ada", "SELECT path FROM files WHERE source_path LIKE '~/a/%/d%' ORDER BY 1"));
+        assertEquals("", sql("ada", "SELECT path FROM files WHERE source_path = '~/a/secret/s'"));
+        assertEquals("(hidden)", sql("ada", "SELECT address FROM nokv.imports WHERE path = '~/a/team'"));
+        assertFails("has no source", "ada", "SELECT drop_source('~/a/team', true)");
+    }
+
+    @Test
     void aScanOfASubdirectoryUpdatesItsEnclosingSource() throws Exception {
         shell("mkdir -p a/{sub,other} b; touch a/{sub/old,other/gone} b/g");
         ok("import ./a --same-path");
