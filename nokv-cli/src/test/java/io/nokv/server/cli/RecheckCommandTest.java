@@ -88,6 +88,25 @@ class RecheckCommandTest {
     }
 
     @Test
+    void aListThatReachesItsSourceThroughASymlinkFails() throws IOException {
+        Path list = list("csv", "name IN ('unused', 'f')");
+        String real = Files.readString(list);
+        Path scratch = Files.createSymbolicLink(tree.resolveSibling("scratch"), tree);
+        String logical = real.replace(tree + "/", scratch + "/");
+        Files.delete(tree.resolve("linked/f"));
+        Files.delete(tree.resolve("linked"));
+        CapturedRun run = recheck(Files.writeString(list, logical)).expect(1);
+        assertEquals("", run.out());
+        assertTrue(run.err().contains(scratch + " is a symlink to " + tree), run::err);
+
+        // The rows of another source do not hide a symlink that is older than the cutoff.
+        Files.writeString(list, real + logical.substring(logical.indexOf('\n') + 1));
+        assertEquals(tree.resolve("unused") + "\0",
+                CapturedRun.of("recheck", list.toString(), "--cutoff", Instant.now().toString(), "--allow-noatime")
+                        .expect(1).out());
+    }
+
+    @Test
     void aRecentCopyWithOldTimesIsNotListed() {
         assertEquals("", recheck(list("csv", "greatest(atime, mtime, source_ctime, source_birth_time) < '2021-01-01'"))
                 .expect(0).out());

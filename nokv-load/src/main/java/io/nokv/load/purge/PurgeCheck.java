@@ -37,6 +37,10 @@ public final class PurgeCheck implements AutoCloseable {
     private final boolean allowsNoatime;
     private final Consumer<String> warnings;
     private final Set<Long> unknownDevices = new HashSet<>();
+    private boolean hasReachedDirectory;
+    /** The description of a symlink in the checked paths. A symlink from before the cutoff takes precedence. */
+    private @Nullable String symlink;
+    private boolean isSymlinkOld;
 
     public PurgeCheck(Instant cutoff, boolean allowsNoatime, Consumer<String> warnings) {
         this.warnings = warnings;
@@ -61,10 +65,12 @@ public final class PurgeCheck implements AutoCloseable {
         try (Posix.Directory directory = posix.openDirectory(parent, true)) {
             byte[] real = directory.realPath();
             if (!Arrays.equals(real, parent)) {
+                noteSymlink(parent);
                 return new Objection(
                         "the path has a symlink or is not canonical; its directory is " + NameEscapes.escape(real),
                         false);
             }
+            hasReachedDirectory = true;
             AccessTimes times = allowsNoatime ? AccessTimes.MAINTAINED : FileSystems.accessTimes(parent);
             if (times == AccessTimes.NOT_MAINTAINED) {
                 return new Objection("its file system has noatime, or is FUSE or CephFS, so reads can go unrecorded;"
@@ -89,6 +95,33 @@ public final class PurgeCheck implements AutoCloseable {
             return e.vanished()
                     ? new Objection("it no longer exists", false, !exists(firstName(path)))
                     : new Objection(String.valueOf(e.getMessage()), true);
+        }
+    }
+
+    /**
+     * Returns the description of a symlink that seems to lead to a whole source, or null. No file behind a symlink
+     * passes the check, so its list would never purge anything. Such a symlink is older than the cutoff, or the list
+     * has no path without a symlink.
+     */
+    public @Nullable String sourceSymlink() {
+        return isSymlinkOld || !hasReachedDirectory ? symlink : null;
+    }
+
+    /** Records the first symlink in the path of a directory. */
+    private void noteSymlink(byte[] directory) {
+        for (int end = 1; end <= directory.length && !isSymlinkOld; end++) {
+            if (end < directory.length && directory[end] != '/') {
+                continue;
+            }
+            byte[] path = Arrays.copyOf(directory, end);
+            FileStatus status = posix.status(path, false);
+            if (status.type() == FileType.SYMLINK) {
+                try (Posix.Directory target = posix.openDirectory(path, true)) {
+                    symlink = NameEscapes.escape(path) + " is a symlink to " + NameEscapes.escape(target.realPath());
+                }
+                isSymlinkOld = Instant.ofEpochSecond(0, status.ctimeNs()).isBefore(cutoff);
+                return;
+            }
         }
     }
 

@@ -72,6 +72,7 @@ public final class RecheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        String symlink;
         try (PurgeCheck check = new PurgeCheck(cutoff(), allowsNoatime,
                 warning -> terminal.warn(WarningCode.UNRELIABLE_TIMES, warning));
                 InputFile input = new InputFile(
@@ -90,11 +91,17 @@ public final class RecheckCommand implements Callable<Integer> {
                     terminal.err().println("cannot check line " + row.line() + ": " + e.getMessage());
                 }
             }
+            symlink = check.sourceSymlink();
         } catch (IOException | InputException e) {
             throw new CommandFailure(ExitCode.FAILED,
                     "cannot read " + list + ": " + (e instanceof InputException ? e.getMessage() : e));
         }
         terminal.err().println(printed + " unchanged, " + kept + " kept, " + failed + " not checked");
+        if (symlink != null) {
+            throw new CommandFailure(ExitCode.FAILED, symlink + ", so the files below it were not checked;"
+                    + " if it leads to an imported tree, replace it by its target in the list,"
+                    + " or import the tree again and select source_path");
+        }
         if (missing > 0 && missing == printed + kept) {
             throw new CommandFailure(ExitCode.FAILED, "no path of the list starts with a directory of this machine,"
                     + " so they seem to be paths in NoKV; select source_path instead of path, and run recheck on source_host");
