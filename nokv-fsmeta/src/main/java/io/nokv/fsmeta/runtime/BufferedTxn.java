@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 /** A view, and a buffer of writes laid over it, which nobody commits. Not thread-safe. */
 class BufferedTxn implements Txn {
@@ -117,6 +118,7 @@ class BufferedTxn implements Txn {
         byte[] changed = deferred.beforeMove(newer.view);
         if (changed == null) {
             view = newer.view;
+            buffer.dropDerived();
             prefetched = null;
         }
         return changed;
@@ -250,7 +252,12 @@ class BufferedTxn implements Txn {
         requireOpen();
         byte[] start = from.clone();
         byte[] end = to == null ? null : to.clone();
-        return new MergedRows(source().scan(start, end, reverse), visible, start, end, reverse);
+        return new MergedRows(source(), visible, start, end, reverse);
+    }
+
+    @Override
+    public <T> T memo(Class<T> type, Supplier<T> create) {
+        return buffer.memo(type, create);
     }
 
     @Override

@@ -13,9 +13,17 @@ import java.util.Map;
  * thread-safe.
  */
 final class MergedRows implements View.Rows {
-    private final View.Rows stored;
+    private final View source;
+    private View.Rows stored;
     private final BufferedWrites buffer;
     private final byte[] from;
+    /** The key at which the scan starts. It is after {@link #from} if the scan skips {@link DeletedHeads}. */
+    private byte[] start;
+    /** The buffer's count of changes when the scan was opened. */
+    private final long openedAt;
+    private boolean hasStarted;
+    /** The number of changes that have shown no row. */
+    private long passed;
     private final byte[] to;
     private final boolean reverse;
 
@@ -35,8 +43,11 @@ final class MergedRows implements View.Rows {
     private byte[] value;
 
     /** @param to null: no end */
-    MergedRows(View.Rows stored, BufferedWrites buffer, byte[] from, byte[] to, boolean reverse) {
-        this.stored = stored;
+    MergedRows(View source, BufferedWrites buffer, byte[] from, byte[] to, boolean reverse) {
+        this.source = source;
+        this.start = !reverse && buffer instanceof WriteBuffer writes ? writes.scanStart(from, to) : from;
+        this.openedAt = buffer.changeCount();
+        this.stored = source.scan(start, to, reverse);
         this.buffer = buffer;
         this.from = from;
         this.to = to;
@@ -45,6 +56,28 @@ final class MergedRows implements View.Rows {
 
     @Override
     public boolean next() {
+        if (hasStarted) {
+            return advance();
+        }
+        hasStarted = true;
+        boolean skips = !Arrays.equals(start, from);
+        if (skips && openedAt != buffer.changeCount()) {
+            // A write since then may be among the skipped keys.
+            View.Rows whole = source.scan(from, to, reverse);
+            stored.close();
+            stored = whole;
+            start = from;
+        }
+        boolean found = advance();
+        // The position is the first visible row, or else the last deleted one.
+        if (!reverse && passed >= (skips ? 2 : DeletedHeads.MIN_ROWS) && buffer instanceof WriteBuffer writes
+                && openedAt == buffer.changeCount()) {
+            writes.foundDeleted(from, position);
+        }
+        return found;
+    }
+
+    private boolean advance() {
         while (true) {
             if (!storedAhead && !storedEnded) {
                 storedAhead = stored.next();
@@ -81,6 +114,7 @@ final class MergedRows implements View.Rows {
             if (value != null) {
                 return true;
             }
+            passed++;
         }
     }
 
@@ -110,7 +144,7 @@ final class MergedRows implements View.Rows {
             next = buffer.down(position == null ? to : position);
             return next == null || Bytes.ORDER.compare(next.getKey(), from) < 0 ? null : next;
         }
-        next = position == null ? buffer.up(from, true) : buffer.up(position, false);
+        next = position == null ? buffer.up(start, true) : buffer.up(position, false);
         return next == null || to != null && Bytes.ORDER.compare(next.getKey(), to) >= 0 ? null : next;
     }
 

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.txn.RowRun;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.percolator.Mutation;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -131,6 +132,10 @@ final class WriteBuffer implements BufferedWrites {
     /** False as long as no change has been {@linkplain Change#isHopeless hopeless}. */
     private boolean mayBeHopeless;
     private @Nullable FrozenWrites frozen;
+    /** Null until a scan has passed many deletions. */
+    private @Nullable DeletedHeads heads;
+    /** The instances of {@link io.nokv.fsmeta.txn.Txn#memo}, or null. */
+    private @Nullable Map<Class<?>, Object> memos;
 
     private void change(byte[] key, UnaryOperator<Change> change) {
         if (key.length == 0 || key.length > MAX_KEY_BYTES) {
@@ -149,6 +154,9 @@ final class WriteBuffer implements BufferedWrites {
             }
             if (frozen != null) {
                 frozen.beforeWrite(own, before);
+            }
+            if (heads != null && (!after.replaces || after.value != null)) {
+                heads.written(own);
             }
             undo.add(new Undo(own, before, null));
             mayBeHopeless |= after.isHopeless();
@@ -174,6 +182,9 @@ final class WriteBuffer implements BufferedWrites {
         }
         if (frozen != null) {
             frozen.beforeWrite(run);
+        }
+        if (heads != null) {
+            run.keys().forEach(heads::written);
         }
         runs.add(run);
         undo.add(new Undo(first, null, run));
@@ -432,6 +443,9 @@ final class WriteBuffer implements BufferedWrites {
                     "cannot roll back: there is no savepoint " + mark + " in a transaction of " + mark() + " writes");
         }
         Invariant.check(!staged, "a staged transaction is not rolled back to a mark");
+        if (mark < mark()) {
+            dropDerived();
+        }
         if (mark == 0 && spilled != null) {
             clear();
             return;
@@ -485,6 +499,7 @@ final class WriteBuffer implements BufferedWrites {
 
     /** Forgets everything. */
     void clear() {
+        dropDerived();
         changeCount++;
         changes.clear();
         runs.clear();
@@ -498,5 +513,31 @@ final class WriteBuffer implements BufferedWrites {
         if (files != null) {
             files.close();
         }
+    }
+
+    /** Returns the key at which a forward scan of a range can start, because no row before it is visible. */
+    byte[] scanStart(byte[] from, byte @Nullable [] to) {
+        return heads == null ? from : heads.start(from, to);
+    }
+
+    /** Records that no row is visible from one key up to another, exclusively. */
+    void foundDeleted(byte[] from, byte[] end) {
+        if (heads == null) {
+            heads = new DeletedHeads();
+        }
+        heads.add(from, end);
+    }
+
+    <T> T memo(Class<T> type, Supplier<T> create) {
+        if (memos == null) {
+            memos = HashMap.newHashMap(1);
+        }
+        return type.cast(memos.computeIfAbsent(type, _ -> create.get()));
+    }
+
+    /** Drops the caches that depend on the earlier writes, or on the stored rows beneath them. */
+    void dropDerived() {
+        heads = null;
+        memos = null;
     }
 }

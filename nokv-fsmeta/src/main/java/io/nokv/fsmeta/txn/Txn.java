@@ -128,6 +128,14 @@ public interface Txn extends View, AutoCloseable {
         throw new UnsupportedOperationException("this type of transaction has no frozen views");
     }
 
+    /**
+     * Returns this transaction's instance of a cache of what it has read and written. The instance is dropped when a
+     * rollback undoes a write, and when the transaction moves to another version. It may also be new in each call.
+     */
+    default <T> T memo(Class<T> type, Supplier<T> create) {
+        return create.get();
+    }
+
     /** Invalidates all marks, so that the memory for rolling back can be freed. */
     default void releaseMarks() {}
 

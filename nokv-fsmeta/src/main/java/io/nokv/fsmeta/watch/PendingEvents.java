@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.watch;
 
+import io.nokv.base.codec.ByteReader;
 import io.nokv.base.port.Entropy;
 import io.nokv.fsmeta.txn.Txn;
 import java.util.ArrayList;
@@ -119,7 +120,10 @@ public final class PendingEvents {
             directories.set(PagedEvents.bit(event.mount(), event.directory()));
             removesTrees |= RemovedTree.createsHolder(event);
         } else {
-            FeedEvents.decode(FeedEvents.encode(List.of(events))).forEach(this::note);
+            ByteReader in = new ByteReader(((Announcement.Encoded) events).bytes());
+            in.u8();
+            ChangedNames names = new ChangedNames(in);
+            names.directories(directory -> directories.set(PagedEvents.bit(names.mount, directory)));
         }
     }
 

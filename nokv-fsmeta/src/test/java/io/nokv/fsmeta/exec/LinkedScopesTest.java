@@ -10,7 +10,11 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.fsck.Fsck;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -91,5 +95,27 @@ class LinkedScopesTest {
         ((MeanwhileRunner) fs.runner).afterNextBegin(() -> fs.link(f, q, "g"));
         remove(q, "a");
         assertCharged();
+    }
+
+    @Test
+    void aFileWithManyNamesCountsInExactlyTheScopesThatHaveOne() {
+        IntStream.range(0, 20).forEach(i -> fs.link(f, ROOT, "many" + i));
+        List<Long> scopes = IntStream.range(0, 3).mapToObj(i -> fs.mkdir(ROOT, "scope" + i)).toList();
+        scopes.forEach(scope -> fs.namespace().setQuota(MOUNT, scope, 100, 0));
+        // The numbers of the directories alternate between the scopes.
+        List<Long> directories = IntStream.range(0, 9).mapToObj(i -> fs.mkdir(scopes.get(i % 3), "d" + i)).toList();
+        Set<Integer> linked = new HashSet<>();
+        Random random = new Random(1);
+        for (int step = 0; step < 200; step++) {
+            int at = random.nextInt(directories.size());
+            if (linked.remove(at)) {
+                fs.unlink(directories.get(at), "g");
+            } else {
+                linked.add(at);
+                fs.link(f, directories.get(at), "g");
+            }
+            assertEquals(linked.stream().anyMatch(each -> each % 3 == at % 3) ? 90 : 0,
+                    fs.namespace().quota(MOUNT, scopes.get(at % 3)).usedBytes());
+        }
     }
 }

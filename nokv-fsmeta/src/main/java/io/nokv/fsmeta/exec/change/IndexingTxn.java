@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -264,6 +265,11 @@ final class IndexingTxn extends ForwardingView implements Txn {
     @Override
     public void reserveMemory(MemoryPool pool, long moreBytes) {
         txn.reserveMemory(pool, moreBytes);
+    }
+
+    @Override
+    public <T> T memo(Class<T> type, Supplier<T> create) {
+        return txn.memo(type, create);
     }
 
     @Override

@@ -57,7 +57,7 @@ final class LinkPrimitive {
         m.txn.insert(Keys.linkName(m.mount, l.inode(), l.parent(), l.name()), LinkNameRecord.encode());
         effects.write();
         m.event(WatchEvent.Kind.LINKED, l.parent(), l.name(), l.inode());
-        m.changes.shared.firstNames.tell(m, found.version(),
+        FirstNames.namesChanged(m, l.inode(), found.version(), null,
                 new RowKey.LinkName(m.mount, l.inode(), l.parent(), l.name()));
         return new MutationResult(0, new Entry(l.parent(), l.name(),
                 NamespaceReads.fileAttributes(l.inode(), body, after.links(), 0)), null, false);

@@ -6,8 +6,8 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.WatchEvent;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
-import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.inode.DentryRecord;
@@ -15,9 +15,6 @@ import io.nokv.fsmeta.record.inode.DirectoryState;
 import io.nokv.fsmeta.record.inode.InodeBody;
 import io.nokv.fsmeta.record.inode.InodeRecord;
 import io.nokv.fsmeta.txn.View;
-import io.nokv.fsmeta.watch.ChangedNames;
-import java.util.ArrayList;
-import java.util.List;
 
 /** What goes with a name: used by unlink, rmdir and a rename that replaces. The dentry itself is the caller's. */
 final class Removal {
@@ -49,7 +46,8 @@ final class Removal {
     }
 
     private static boolean ofLink(MountChanges m, Effects effects, long inode, long parent, FileName name) {
-        InodeRecord.Whole before = (InodeRecord.Whole) m.reads.requireWhole(inode).record();
+        NamespaceReads.FoundInode found = m.reads.requireWhole(inode);
+        InodeRecord.Whole before = (InodeRecord.Whole) found.record();
         m.txn.delete(Keys.linkName(m.mount, inode, parent, name));
         LinkedScopes.afterNameRemoved(m, effects, inode, before, parent);
         if (before.links() == 1) {
@@ -64,7 +62,7 @@ final class Removal {
         if (home != before.home()) {
             effects.chargeLinked(before.home(), body, -1).chargeLinked(home, body, 1);
         }
-        changedAtOtherNames(m, inode, parent, name);
+        FirstNames.namesChanged(m, inode, found.version(), new RowKey.LinkName(m.mount, inode, parent, name), null);
         return false;
     }
 
@@ -77,23 +75,6 @@ final class Removal {
         byte[] prefix = Keys.linkNamesIn(m.mount, inode, directory);
         try (View.Rows rows = m.txn.scan(prefix, Bytes.prefixEnd(prefix), false)) {
             return rows.next();
-        }
-    }
-
-    /**
-     * The attributes of a hard-linked inode changed: so did its entries, wherever they are. Tells of the first names only,
-     * so that changes of an inode with very many stay cheap.
-     */
-    static void changedAtOtherNames(MountChanges m, long inode, long parent, FileName name) {
-        changedAt(m, m.reads.linkNames(inode, Limits.MAX_NAMES_TOLD), parent, name);
-    }
-
-    /** The same, of first names that are known. */
-    static void changedAt(MountChanges m, List<RowKey.LinkName> names, long parent, FileName name) {
-        List<RowKey.LinkName> others = new ArrayList<>(names);
-        others.removeIf(other -> other.parent() == parent && other.name().equals(name));
-        if (!others.isEmpty()) {
-            m.changes.events(ChangedNames.encode(m.mount, m.reads.mountName, others.getFirst().inode(), others));
         }
     }
 

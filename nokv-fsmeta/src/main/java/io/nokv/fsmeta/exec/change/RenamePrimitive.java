@@ -8,8 +8,10 @@ import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.WatchEvent;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.inode.DentryRecord;
 import io.nokv.fsmeta.record.inode.DirectoryState;
 import io.nokv.fsmeta.record.inode.InodeBody;
@@ -204,7 +206,8 @@ final class RenamePrimitive {
     private static void moveLink(MountChanges m, Effects effects, Found moved, long toParent, FileName toName,
             boolean touches) {
         long inode = moved.inode();
-        InodeRecord.Whole before = (InodeRecord.Whole) m.reads.requireWhole(inode).record();
+        NamespaceReads.FoundInode found = m.reads.requireWhole(inode);
+        InodeRecord.Whole before = (InodeRecord.Whole) found.record();
         m.txn.delete(Keys.linkName(m.mount, inode, moved.parent(), moved.name()));
         LinkedScopes.afterNameRemoved(m, effects, inode, before, moved.parent());
         LinkedScopes.beforeNameAdded(m, effects, inode, before, toParent);
@@ -215,7 +218,9 @@ final class RenamePrimitive {
         if (home != before.home()) {
             effects.chargeLinked(before.home(), body, -1).chargeLinked(home, body, 1);
         }
-        Removal.changedAtOtherNames(m, inode, toParent, toName);
+        FirstNames.namesChanged(m, inode, found.version(),
+                new RowKey.LinkName(m.mount, inode, moved.parent(), moved.name()),
+                new RowKey.LinkName(m.mount, inode, toParent, toName));
     }
 
 }

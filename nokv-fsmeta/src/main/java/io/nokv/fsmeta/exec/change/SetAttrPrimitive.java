@@ -101,7 +101,7 @@ final class SetAttrPrimitive {
                 if (s.mode() != null || s.uid() != null || s.gid() != null) {
                     m.pathsChanged(s.inode(), after.type());
                 }
-                Removal.changedAtOtherNames(m, s.inode(), 0, null);
+                FirstNames.attributesChanged(m, s.inode(), found.version());
                 directory(m, effects, s, whole.body());
             }
         }
@@ -134,7 +134,7 @@ final class SetAttrPrimitive {
             }
         });
         if (notifies && at == null) {
-            Removal.changedAtOtherNames(m, inode, 0, null);
+            FirstNames.attributesChanged(m, inode, found.version());
         } else if (notifies) {
             m.event(WatchEvent.Kind.CHANGED, at.parent(), at.name(), inode);
         }

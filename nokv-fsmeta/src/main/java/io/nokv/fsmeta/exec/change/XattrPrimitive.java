@@ -231,7 +231,7 @@ public final class XattrPrimitive {
                 if (PosixAcl.isAcl(name)) {
                     m.pathsChanged(inode, whole.body().type());
                 }
-                Removal.changedAtOtherNames(m, inode, 0, null);
+                FirstNames.attributesChanged(m, inode, found.version());
                 yield whole.body().isDirectory();
             }
         };

@@ -66,6 +66,7 @@ public class NamespaceReads {
 
     /** No directory. */
     public static final LongPredicate NONE = _ -> false;
+    private static final int NAMES_BEFORE_SEEK = 32;
 
     public final View view;
     public final long mount;
@@ -443,7 +444,29 @@ public class NamespaceReads {
     List<Long> parentsOf(long inode, InodeRecord record) {
         return record instanceof InodeRecord.Located at
                 ? at.parent() == Inodes.ORPHANS ? List.of() : List.of(at.parent())
-                : linkNames(inode, Integer.MAX_VALUE).stream().map(RowKey.LinkName::parent).distinct().toList();
+                : linkParents(inode);
+    }
+
+    /** Returns the directories with a name of a hard-linked inode. One seek skips the many names of a directory. */
+    private List<Long> linkParents(long inode) {
+        byte[] from = Keys.linkNames(mount, inode);
+        byte[] end = Bytes.prefixEnd(from);
+        List<Long> parents = new ArrayList<>();
+        while (true) {
+            try (View.Rows rows = view.scan(from, end, false)) {
+                for (int repeated = 0; repeated < NAMES_BEFORE_SEEK; repeated++) {
+                    if (!rows.next()) {
+                        return parents;
+                    }
+                    long parent = ((RowKey.LinkName) RowKey.parse(rows.key())).parent();
+                    if (parents.isEmpty() || parents.getLast() != parent) {
+                        parents.add(parent);
+                        repeated = 0;
+                    }
+                }
+            }
+            from = Keys.linkNamesIn(mount, inode, parents.getLast() + 1);
+        }
     }
 
     /** "/a/b" of one name of the inode. */
