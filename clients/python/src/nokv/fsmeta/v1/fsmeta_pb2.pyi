@@ -2796,8 +2796,9 @@ class ReadDirPlusResponse(_message.Message):
     def __init__(self, entries: _Optional[_Iterable[_Union[EntryInfo, _Mapping]]] = ..., next: _Optional[bytes] = ..., version: _Optional[int] = ..., packed_entries: _Optional[bytes] = ..., packed_facts: _Optional[bytes] = ...) -> None: ...
 
 class ReadDirRequest(_message.Message):
-    __slots__ = ["accepts_all_facts", "accepts_packed", "accepts_sources", "accepts_unconfirmed", "after", "directory", "limit", "mount", "version", "with_content"]
+    __slots__ = ["accepts_all_facts", "accepts_link_counts", "accepts_packed", "accepts_sources", "accepts_unconfirmed", "after", "directory", "limit", "mount", "version", "with_content"]
     ACCEPTS_ALL_FACTS_FIELD_NUMBER: _ClassVar[int]
+    ACCEPTS_LINK_COUNTS_FIELD_NUMBER: _ClassVar[int]
     ACCEPTS_PACKED_FIELD_NUMBER: _ClassVar[int]
     ACCEPTS_SOURCES_FIELD_NUMBER: _ClassVar[int]
     ACCEPTS_UNCONFIRMED_FIELD_NUMBER: _ClassVar[int]
@@ -2808,6 +2809,7 @@ class ReadDirRequest(_message.Message):
     VERSION_FIELD_NUMBER: _ClassVar[int]
     WITH_CONTENT_FIELD_NUMBER: _ClassVar[int]
     accepts_all_facts: bool
+    accepts_link_counts: bool
     accepts_packed: bool
     accepts_sources: bool
     accepts_unconfirmed: bool
@@ -2817,7 +2819,7 @@ class ReadDirRequest(_message.Message):
     mount: str
     version: int
     with_content: bool
-    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., after: _Optional[bytes] = ..., limit: _Optional[int] = ..., version: _Optional[int] = ..., with_content: bool = ..., accepts_packed: bool = ..., accepts_all_facts: bool = ..., accepts_sources: bool = ..., accepts_unconfirmed: bool = ...) -> None: ...
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., after: _Optional[bytes] = ..., limit: _Optional[int] = ..., version: _Optional[int] = ..., with_content: bool = ..., accepts_packed: bool = ..., accepts_all_facts: bool = ..., accepts_sources: bool = ..., accepts_unconfirmed: bool = ..., accepts_link_counts: bool = ...) -> None: ...
 
 class ReadDirResponse(_message.Message):
     __slots__ = ["items", "next", "version"]
@@ -3738,7 +3740,7 @@ class SnapshotSubtreeRequest(_message.Message):
     def __init__(self, mount: _Optional[str] = ..., root_inode: _Optional[int] = ..., label: _Optional[str] = ..., ttl_ms: _Optional[int] = ..., keep_existing: bool = ...) -> None: ...
 
 class SourceFactsInfo(_message.Message):
-    __slots__ = ["allocated_bytes", "birth_ns", "ctime_ns", "excluded", "group_name", "handle", "inode", "mapped", "merged", "mount_point", "owner_name", "shared", "source", "unconfirmed", "unread"]
+    __slots__ = ["allocated_bytes", "birth_ns", "ctime_ns", "excluded", "group_name", "handle", "inode", "lacks_atime", "link_count", "mapped", "merged", "mount_point", "owner_name", "shared", "source", "unconfirmed", "unread"]
     ALLOCATED_BYTES_FIELD_NUMBER: _ClassVar[int]
     BIRTH_NS_FIELD_NUMBER: _ClassVar[int]
     CTIME_NS_FIELD_NUMBER: _ClassVar[int]
@@ -3746,6 +3748,8 @@ class SourceFactsInfo(_message.Message):
     GROUP_NAME_FIELD_NUMBER: _ClassVar[int]
     HANDLE_FIELD_NUMBER: _ClassVar[int]
     INODE_FIELD_NUMBER: _ClassVar[int]
+    LACKS_ATIME_FIELD_NUMBER: _ClassVar[int]
+    LINK_COUNT_FIELD_NUMBER: _ClassVar[int]
     MAPPED_FIELD_NUMBER: _ClassVar[int]
     MERGED_FIELD_NUMBER: _ClassVar[int]
     MOUNT_POINT_FIELD_NUMBER: _ClassVar[int]
@@ -3761,6 +3765,8 @@ class SourceFactsInfo(_message.Message):
     group_name: str
     handle: int
     inode: int
+    lacks_atime: bool
+    link_count: int
     mapped: bool
     merged: _containers.RepeatedCompositeFieldContainer[MergedDirectoryInfo]
     mount_point: bool
@@ -3769,7 +3775,7 @@ class SourceFactsInfo(_message.Message):
     source: int
     unconfirmed: bool
     unread: bool
-    def __init__(self, allocated_bytes: _Optional[int] = ..., owner_name: _Optional[str] = ..., group_name: _Optional[str] = ..., inode: _Optional[int] = ..., birth_ns: _Optional[int] = ..., mount_point: bool = ..., ctime_ns: _Optional[int] = ..., unread: bool = ..., excluded: bool = ..., handle: _Optional[int] = ..., mapped: bool = ..., source: _Optional[int] = ..., shared: bool = ..., merged: _Optional[_Iterable[_Union[MergedDirectoryInfo, _Mapping]]] = ..., unconfirmed: bool = ...) -> None: ...
+    def __init__(self, allocated_bytes: _Optional[int] = ..., owner_name: _Optional[str] = ..., group_name: _Optional[str] = ..., inode: _Optional[int] = ..., birth_ns: _Optional[int] = ..., mount_point: bool = ..., ctime_ns: _Optional[int] = ..., unread: bool = ..., excluded: bool = ..., handle: _Optional[int] = ..., mapped: bool = ..., source: _Optional[int] = ..., shared: bool = ..., merged: _Optional[_Iterable[_Union[MergedDirectoryInfo, _Mapping]]] = ..., unconfirmed: bool = ..., link_count: _Optional[int] = ..., lacks_atime: bool = ...) -> None: ...
 
 class SourceHealthInfo(_message.Message):
     __slots__ = ["applied_request", "compared_request", "failed_request", "last_event_at_ms", "maintains_atime", "problems", "rejected_events", "repaired_entries"]

@@ -30,10 +30,10 @@ public final class ParquetExport implements Consumer<Node> {
               required int64 uid;
               required int64 gid;
               required int64 rdev;
-              required int64 atime (TIMESTAMP(MICROS,true));
+              optional int64 atime (TIMESTAMP(MICROS,true));
               required int64 mtime (TIMESTAMP(MICROS,true));
               required int64 ctime (TIMESTAMP(MICROS,true));
-              required int64 atime_ns;
+              optional int64 atime_ns;
               required int64 mtime_ns;
               required int64 ctime_ns;
               optional binary target (STRING);
@@ -68,6 +68,7 @@ public final class ParquetExport implements Consumer<Node> {
               optional int64 source_inode;
               optional int64 source_birth_ns;
               optional int64 source_ctime_ns;
+              optional int64 source_link_count;
             }""");
 
     private final ParquetOutput output;
@@ -84,7 +85,8 @@ public final class ParquetExport implements Consumer<Node> {
         Content content = Objects.requireNonNullElse(node.content(), Content.none(0));
         Object[] values = {node.mount(), NameEscapes.escape(node.path()), a.type().name(), a.inode(), a.linkCount(),
                 a.size(), a.mode(), Integer.toUnsignedLong(a.uid()), Integer.toUnsignedLong(a.gid()), a.rdev(),
-                micros(a.atimeNs()), micros(a.mtimeNs()), micros(a.ctimeNs()), a.atimeNs(), a.mtimeNs(), a.ctimeNs(),
+                facts.lacksAtime() ? null : micros(a.atimeNs()), micros(a.mtimeNs()), micros(a.ctimeNs()),
+                facts.lacksAtime() ? null : a.atimeNs(), a.mtimeNs(), a.ctimeNs(),
                 a.target() == null ? null : NameEscapes.escape(a.target()), node, node.limitBytes(),
                 node.limitInodes(), node.content() == null ? null : content.kind().name(),
                 content.location().isEmpty() ? null : content.location(),
@@ -95,7 +97,8 @@ public final class ParquetExport implements Consumer<Node> {
                 content.etag().isEmpty() ? null : content.etag(), facts.knownAllocatedBytes(),
                 facts.ownerName().isEmpty() ? null : facts.ownerName(),
                 facts.groupName().isEmpty() ? null : facts.groupName(), facts.inode() == 0 ? null : facts.inode(),
-                facts.birthNs() == 0 ? null : facts.birthNs(), facts.ctimeNs() == 0 ? null : facts.ctimeNs()};
+                facts.birthNs() == 0 ? null : facts.birthNs(), facts.ctimeNs() == 0 ? null : facts.ctimeNs(),
+                facts.linkCount() == 0 ? null : facts.linkCount()};
         output.write(out -> {
             for (int i = 0; i < values.length; i++) {
                 if (values[i] != null) {

@@ -72,7 +72,7 @@ public final class JsonLines implements Consumer<Node>, AutoCloseable {
             out.writeNumberField("uid", Integer.toUnsignedLong(a.uid()));
             out.writeNumberField("gid", Integer.toUnsignedLong(a.gid()));
             out.writeNumberField("rdev", a.rdev());
-            out.writeStringField("atime", time(a.atimeNs()));
+            out.writeStringField("atime", a.facts().lacksAtime() ? null : time(a.atimeNs()));
             out.writeStringField("mtime", time(a.mtimeNs()));
             out.writeStringField("ctime", time(a.ctimeNs()));
             out.writeStringField("target", a.target() == null ? null : NameEscapes.escape(a.target()));
@@ -115,6 +115,9 @@ public final class JsonLines implements Consumer<Node>, AutoCloseable {
         }
         if (facts.ctimeNs() != 0) {
             out.writeNumberField("source_ctime_ns", facts.ctimeNs());
+        }
+        if (facts.linkCount() != 0) {
+            out.writeNumberField("source_link_count", facts.linkCount());
         }
     }
 

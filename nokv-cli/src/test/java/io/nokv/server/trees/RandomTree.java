@@ -95,18 +95,20 @@ public final class RandomTree {
         Entry made = namespace.apply(new Mutation.Create(mount, parent, name, new NewInode(type, random.nextInt(010000),
                 random.nextInt(), random.nextInt(), target == null ? size : target.length,
                 device ? random.nextInt(1 << 20) : 0, new NewInode.Times(time(), time(), time()), target)
-                .withFacts(facts())), null)
+                .withFacts(facts(type))), null)
                 .entry();
         (type == FileType.DIRECTORY ? directories : files).add(made.inode());
     }
 
-    private SourceFacts facts() {
+    private SourceFacts facts(FileType type) {
         List<String> names = List.of("", "root", "1000", "domain users", "zoë \\x41 \"q\"");
         return random.nextBoolean()
                 ? SourceFacts.NONE
                 : new SourceFacts(random.nextBoolean() ? random.nextLong(1L << 40) : random.nextInt(2) - 1,
                         names.get(random.nextInt(names.size())), names.get(random.nextInt(names.size())),
-                        random.nextLong(), random.nextBoolean() ? time() : 0);
+                        random.nextLong(), random.nextBoolean() ? time() : 0)
+                        .withLinkCount(type == FileType.DIRECTORY ? 0 : random.nextInt(4))
+                        .withLacksAtime(type != FileType.DIRECTORY && random.nextInt(4) == 0);
     }
 
     private void decorate() {

@@ -31,6 +31,14 @@ public record Attributes(long inode, FileType type, int mode, int uid, int gid, 
         return type == FileType.DIRECTORY;
     }
 
+    /**
+     * Returns the link count that SQL shows. It includes the names that an imported file has only in its source, and is
+     * never less than {@link #linkCount}.
+     */
+    public long totalLinkCount() {
+        return isDirectory() ? linkCount : Math.max(linkCount, facts.linkCount());
+    }
+
     /** Returns whether the inode is private to another login than {@code login}, on a mount with {@link MountOption#PRIVATE_FILES}. */
     public boolean excludes(long login) {
         return creator.excludes(login, mode);

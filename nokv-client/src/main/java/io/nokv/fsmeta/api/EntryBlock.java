@@ -11,7 +11,10 @@ import java.util.Set;
  * next entries. Not thread-safe.
  */
 public final class EntryBlock {
-    /** Numbers of an entry: as in {@link Entry} and {@link Attributes}, a type as its {@link FileType#code}. */
+    /**
+     * Numbers of an entry: as in {@link Entry} and {@link Attributes}, a type as its {@link FileType#code}.
+     * The link count is the {@linkplain Attributes#totalLinkCount total}, and an unknown atime is {@link #UNKNOWN_TIME}.
+     */
     public enum Field {
         PARENT, INODE, TYPE, SIZE, MODE, UID, GID, LINK_COUNT, ATIME, MTIME, CTIME, CREATED, VERSION,
         // The source facts. The two names are codes of the block's texts, and the flags are 0 or 1.
@@ -33,8 +36,8 @@ public final class EntryBlock {
                 case MODE -> a.mode();
                 case UID -> Integer.toUnsignedLong(a.uid());
                 case GID -> Integer.toUnsignedLong(a.gid());
-                case LINK_COUNT -> a.linkCount();
-                case ATIME -> a.atimeNs();
+                case LINK_COUNT -> a.totalLinkCount();
+                case ATIME -> atimeOf(a);
                 case MTIME -> a.mtimeNs();
                 case CTIME -> a.ctimeNs();
                 case CREATED -> a.createdNs();
@@ -76,6 +79,9 @@ public final class EntryBlock {
             return NO_TEXTS;
         }
     }
+
+    /** The value of {@link Field#ATIME} for an entry whose source has not shown its access time. */
+    public static final long UNKNOWN_TIME = Long.MIN_VALUE;
 
     private static final int FIELDS = Field.values().length;
     private static final long[] NO_NUMBERS = {};
@@ -145,6 +151,11 @@ public final class EntryBlock {
             nameTo = nameFrom;
             names = shown.names();
         }
+    }
+
+    /** Returns the value of {@link Field#ATIME} for an inode. */
+    public static long atimeOf(Attributes inode) {
+        return inode.facts().lacksAtime() ? UNKNOWN_TIME : inode.atimeNs();
     }
 
     /** Whether {@code fields} are in more than the entries' names. */

@@ -29,10 +29,14 @@ import org.jspecify.annotations.Nullable;
  * @param merged the directories that other sources last had at this entry; empty unless it is shared
  * @param isUnconfirmed whether the entry was renamed, linked or restored in NoKV since a scan last found it at its path, or is a
  *        directory that no scan has read at the current address of its source
+ * @param linkCount the number of a file's hard links in the source; 0 if that number is 1 or unknown
+ * @param lacksAtime whether the source has not shown the access time, so that the inode's atime is a substitute. Only
+ *        a create stores this mark, and any change of the atime clears it
  */
 public record SourceFacts(long allocatedBytes, String ownerName, String groupName, long inode, long birthNs,
         boolean isMountPoint, long ctimeNs, ScanState scanState, long handle, boolean isMapped, long source,
-        boolean isShared, List<MergedDirectory> merged, boolean isUnconfirmed) {
+        boolean isShared, List<MergedDirectory> merged, boolean isUnconfirmed,
+        long linkCount, boolean lacksAtime) {
     public static final long UNKNOWN = -1;
     public static final SourceFacts NONE = new SourceFacts(UNKNOWN, "", "", 0, 0);
     public static final long MAX_ALLOCATED_BYTES = 1L << 53;
@@ -86,6 +90,10 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         if (source < 0 || source > MAX_SOURCE || ((isShared || isUnconfirmed) && source == 0)) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "invalid number of a source: " + source);
         }
+        if (linkCount < 0) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the link count must not be negative: " + linkCount);
+        }
+        linkCount = linkCount == 1 ? 0 : linkCount;
         merged = List.copyOf(merged);
         if (!merged.isEmpty() && (!isShared || merged.size() > MAX_MERGED_DIRECTORIES
                 || merged.stream().anyMatch(each -> each.source < 1 || each.source > MAX_SOURCE))) {
@@ -97,6 +105,14 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the name of an owner or group must have at most " + MAX_NAME_BYTES + " bytes and no NUL");
         }
+    }
+
+    /** Creates facts without the fields of data format 10. */
+    public SourceFacts(long allocatedBytes, String ownerName, String groupName, long inode, long birthNs,
+            boolean isMountPoint, long ctimeNs, ScanState scanState, long handle, boolean isMapped, long source,
+            boolean isShared, List<MergedDirectory> merged, boolean isUnconfirmed) {
+        this(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs, scanState, handle, isMapped,
+                source, isShared, merged, isUnconfirmed, 0, false);
     }
 
     /** Creates the facts of a confirmed entry. */
@@ -129,21 +145,47 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
 
     /** Returns the facts that data format 5 and the clients of release 0.5.0 can read. */
     public SourceFacts inFormat5() {
-        return hasExtension() || isMountPoint
+        return hasExtension() || isMountPoint || needsFormat10()
                 ? new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs)
                 : this;
     }
 
     public SourceFacts withScanState(ScanState state) {
         return new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs, state,
-                handle, isMapped, source, isShared, merged, isUnconfirmed);
+                handle, isMapped, source, isShared, merged, isUnconfirmed, linkCount, lacksAtime);
+    }
+
+    public SourceFacts withLinkCount(long count) {
+        return with(count, lacksAtime);
+    }
+
+    public SourceFacts withLacksAtime(boolean value) {
+        return with(linkCount, value);
+    }
+
+    /** Returns the facts that data format 9 and the clients of release 0.9.0 can read. */
+    public SourceFacts inFormat9() {
+        return with(0, false);
+    }
+
+    /** Returns whether {@link #inFormat9} omits a fact. */
+    public boolean needsFormat10() {
+        return linkCount != 0 || lacksAtime;
+    }
+
+    private SourceFacts with(long count, boolean lacks) {
+        return count == linkCount && lacks == lacksAtime
+                ? this
+                : new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs,
+                        scanState, handle, isMapped, source, isShared, merged, isUnconfirmed, count, lacks);
     }
 
     public SourceFacts withMerged(List<MergedDirectory> directories) {
         return directories.equals(merged)
                 ? this
                 : new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs,
-                        scanState, handle, isMapped, source, isShared, directories, isUnconfirmed);
+                        scanState, handle, isMapped, source, isShared, directories, isUnconfirmed, linkCount,
+                        lacksAtime);
     }
 
     /** Returns the facts with another value of {@link #isUnconfirmed}. An entry without a source is never unconfirmed. */
@@ -151,7 +193,7 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         return value == isUnconfirmed || source == 0
                 ? this
                 : new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs,
-                        scanState, handle, isMapped, source, isShared, merged, value);
+                        scanState, handle, isMapped, source, isShared, merged, value, linkCount, lacksAtime);
     }
 
     /** Returns the facts with another owner. Any change drops the merged directories. */
@@ -159,19 +201,20 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         return number == source && shared == isShared
                 ? this
                 : new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs,
-                        scanState, handle, isMapped, number, shared, List.of(), isUnconfirmed && number != 0);
+                        scanState, handle, isMapped, number, shared, List.of(), isUnconfirmed && number != 0,
+                        linkCount, lacksAtime);
     }
 
     /** Returns the facts that data format 7 and the clients of release 0.7.0 can read. */
     public SourceFacts inFormat7() {
-        return withSource(0, false);
+        return withSource(0, false).inFormat9();
     }
 
     /** Returns the facts for a copy of the entry, which no source owns and the identity map must not lead to. */
     public SourceFacts unmapped() {
         return isMapped || source != 0
                 ? new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs,
-                        scanState, handle, false)
+                        scanState, handle, false, 0, false, List.of(), false, linkCount, lacksAtime)
                 : this;
     }
 
@@ -186,7 +229,7 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
 
     public boolean isEmpty() {
         return allocatedBytes == UNKNOWN && inode == 0 && birthNs == 0 && ownerName.isEmpty() && groupName.isEmpty()
-                && !isMountPoint && !hasExtension();
+                && !isMountPoint && !hasExtension() && !needsFormat10();
     }
 
     /** Returns the allocated bytes as totals count them, which is 0 if they are unknown. */
@@ -205,7 +248,7 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
                 ? this
                 : new SourceFacts(sizeChanges ? UNKNOWN : allocatedBytes, uidChanges ? "" : ownerName,
                         gidChanges ? "" : groupName, inode, birthNs, isMountPoint, ctimeNs, scanState, handle, isMapped,
-                        source, isShared, merged, isUnconfirmed);
+                        source, isShared, merged, isUnconfirmed, linkCount, lacksAtime);
     }
 
     /**
@@ -214,6 +257,7 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
      * @param baseNs a time near the birth time, which the reader has too
      */
     public void write(ByteWriter out, long baseNs) {
+        FactsPrefix.write(out, linkCount, lacksAtime);
         if (hasExtension()) {
             out.u8(EXTENSION | (ctimeNs == 0 ? 0 : CTIME) | (handle == 0 ? 0 : HANDLE) | (isMapped ? MAPPED : 0)
                     | (scanState == ScanState.UNREAD ? IS_UNREAD : 0)
@@ -262,7 +306,9 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
 
     /** Reads the result of {@link #write}. */
     public static SourceFacts read(ByteReader in, long baseNs) {
-        int first = in.u8();
+        int prefix = in.u8();
+        long linkCount = FactsPrefix.hasLinkCount(prefix) ? in.varint() : 0;
+        int first = FactsPrefix.startsWith(prefix) ? in.u8() : prefix;
         int extension = (first & EXTENSION) == EXTENSION ? first : 0;
         long ctimeNs = (extension & CTIME) == 0 ? 0 : baseNs + in.signedVarint();
         long handle = (extension & HANDLE) == 0 ? 0 : in.u64();
@@ -286,7 +332,7 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         try {
             return new SourceFacts(allocated, owner, group, inode, birthNs, (present & MOUNT_POINT) != 0, ctimeNs,
                     state, handle, (extension & MAPPED) != 0, (source & ~UNCONFIRMED) >>> 1, (source & 1) != 0,
-                    merged, (source & UNCONFIRMED) != 0);
+                    merged, (source & UNCONFIRMED) != 0, linkCount, FactsPrefix.lacksAtime(prefix));
         } catch (NamespaceException e) {
             throw new NokvException(FailureCode.CORRUPTION, "stored metadata is damaged: " + e.getMessage(), e);
         }

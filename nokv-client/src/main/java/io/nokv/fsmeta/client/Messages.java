@@ -55,7 +55,7 @@ final class Messages {
     static ReadDirRequest readDir(String mount, long directory, FileName after, int limit,
             long version) {
         return ReadDirRequest.newBuilder().setAcceptsPacked(true).setAcceptsAllFacts(true).setAcceptsSources(true)
-                .setAcceptsUnconfirmed(true)
+                .setAcceptsUnconfirmed(true).setAcceptsLinkCounts(true)
                 .setMount(mount)
                 .setDirectory(directory)
                 .setAfter(WireValues.name(after)).setLimit(limit).setVersion(version).build();

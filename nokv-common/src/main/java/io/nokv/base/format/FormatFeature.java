@@ -16,6 +16,8 @@ public enum FormatFeature {
     PATH_RESTORES(10, "a restore in batches of a path whose directory was replaced or removed"),
     /** An earlier release would change an entry without changing the digest of its directory. */
     DIRECTORY_DIGESTS(10, "the digest of an imported directory"),
+    /** An earlier release would misread the facts of such an inode. */
+    LINK_COUNTS_AND_UNKNOWN_ATIMES(10, "a source's link count or an unknown access time"),
     ;
 
     private final int format;

@@ -179,7 +179,8 @@ final class ReadCalls {
         ReadDirPlusResponse.Builder out = ReadDirPlusResponse.newBuilder();
         if (q.getAcceptsPacked()) {
             PackedEntries packed = new PackedEntries().withAllFacts(q.getAcceptsAllFacts())
-                    .withSources(q.getAcceptsSources()).withUnconfirmed(q.getAcceptsUnconfirmed());
+                    .withSources(q.getAcceptsSources()).withUnconfirmed(q.getAcceptsUnconfirmed())
+                    .withLinkCounts(q.getAcceptsLinkCounts());
             readEntries(q, out, entry -> packed.add(entry, maxPageBytes));
             return out.setPackedEntries(packed.finish()).setPackedFacts(packed.finishFacts()).build();
         }

@@ -121,6 +121,7 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures, 
         entry.set(EntryField.CTIME, status.ctimeNs());
         entry.set(EntryField.INODE, status.inode());
         entry.set(EntryField.LINK_COUNT, status.linkCount());
+        entry.set(EntryField.SOURCE_LINK_COUNT, status.linkCount());
         entry.set(EntryField.SOURCE_INODE, status.inode());
         entry.set(EntryField.SOURCE_BIRTH, status.birthNs());
         entry.set(EntryField.SOURCE_CTIME, status.ctimeNs());

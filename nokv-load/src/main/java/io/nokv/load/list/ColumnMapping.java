@@ -159,7 +159,7 @@ final class ColumnMapping {
             case DIRECTORY -> BASE_NAMES.contains(chosen.getOrDefault(PathField.PATH, ""));
             case LOCATION -> hasColumn(PathField.CONTENT_KIND) || chosen.containsKey(field) || hasUris();
             case EXTENTS, INLINE_DATA, LOCATION_VERSION_ID, LOCATION_ETAG, ALLOCATED_BYTES, OWNER_NAME, GROUP_NAME,
-                    SOURCE_INODE, SOURCE_BIRTH_NS, SOURCE_CTIME_NS ->
+                    SOURCE_INODE, SOURCE_BIRTH_NS, SOURCE_CTIME_NS, SOURCE_LINK_COUNT ->
                 hasColumn(PathField.CONTENT_KIND);
             case LAST -> source.format() == InputFormat.JSONL;
             case IS_LATEST, IS_DELETE_MARKER -> hasObjectKeys();
@@ -203,8 +203,8 @@ final class ColumnMapping {
         return source.columns().stream().anyMatch(name -> KEY_NAMES.contains(normalize(name)));
     }
 
-    /** Returns whether NoKV has written the file, so that its modes are decimal. */
-    boolean hasDecimalModes() {
+    /** Returns whether NoKV has written the file, so that its modes are decimal and its link counts are not facts. */
+    boolean isWrittenByNokv() {
         return source.columns().containsAll(List.of("link_count", "rdev")) || isSqlTable;
     }
 

@@ -42,6 +42,7 @@ final class EntryParser {
     private final boolean decimalCommas;
     private final boolean hdfs;
     private final boolean isOfFind;
+    private final boolean isWrittenByNokv;
     final OfferedFacts facts;
     private final Set<PathField> seen = EnumSet.noneOf(PathField.class);
 
@@ -75,6 +76,7 @@ final class EntryParser {
                 && Objects.requireNonNullElse(options.escaped(), source.hasEscapes() || mapping.isSqlTable);
         this.decimalCommas = source.mayHaveDecimalCommas();
         this.hdfs = source.format() == InputFormat.HDFS;
+        this.isWrittenByNokv = mapping.isWrittenByNokv();
         this.isOfFind = source.format() == InputFormat.FIND;
         this.deviceColumn = isOfFind ? source.columns().indexOf("device") : -1;
         this.facts = new OfferedFacts(mapping.listsFileSystem(), isOfFind, decimalCommas);
@@ -82,7 +84,7 @@ final class EntryParser {
                 .orElse(-1);
         this.paths = new PathValues(source, mapping.hasObjectKeys(), options);
         this.times = new TimeValues(options, values(sample, Set.of(PathField.ATIME, PathField.MTIME, PathField.CTIME)));
-        this.modes = new ModeValues(options, values(sample, Set.of(PathField.MODE)), mapping.hasDecimalModes());
+        this.modes = new ModeValues(options, values(sample, Set.of(PathField.MODE)), isWrittenByNokv);
     }
 
     private List<Object> values(List<Row> rows, Set<PathField> fields) {
@@ -179,7 +181,7 @@ final class EntryParser {
                 FileType type = modes.read(value, field == PathField.PERMISSIONS, entry);
                 impliedType = type == null ? impliedType : type;
             }
-            case SIZE, ROUNDED_SIZE, LINK_COUNT, LIMIT_BYTES, LIMIT_INODES ->
+            case SIZE, ROUNDED_SIZE, LINK_COUNT, SOURCE_LINK_COUNT, LIMIT_BYTES, LIMIT_INODES ->
                 entry.set(field.number(), integer(value, 0, Long.MAX_VALUE));
             case UID, GID -> entry.set(field.number(), integer(value, 0, MAX_ID));
             case ALLOCATED_BYTES -> entry.set(field.number(), integer(value, 0, SourceFacts.MAX_ALLOCATED_BYTES));
@@ -308,6 +310,10 @@ final class EntryParser {
             throw new InvalidValue("only a DIRECTORY can have a quota");
         }
         checkXattrs(entry.xattrs);
+        if (entry.has(EntryField.LINK_COUNT) && !entry.has(EntryField.SOURCE_LINK_COUNT) && !mapping.isSqlTable) {
+            // An export omits the source's count unless it exceeds 1.
+            entry.set(EntryField.SOURCE_LINK_COUNT, isWrittenByNokv ? 1 : entry.get(EntryField.LINK_COUNT, 1));
+        }
         if (isOfFind && entry.has(EntryField.INODE) && !entry.has(EntryField.SOURCE_INODE)) {
             entry.set(EntryField.SOURCE_INODE, entry.get(EntryField.INODE, 0));
         }

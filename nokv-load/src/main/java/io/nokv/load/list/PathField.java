@@ -50,6 +50,7 @@ public enum PathField {
     SOURCE_INODE("sourceinode"),
     SOURCE_BIRTH_NS("sourcebirthns"),
     SOURCE_CTIME_NS("sourcectimens"),
+    SOURCE_LINK_COUNT("sourcelinkcount"),
     LAST("last"),
     IS_LATEST("islatest"),
     IS_DELETE_MARKER("isdeletemarker");

@@ -28,6 +28,8 @@ public enum EntryField {
     /** 1 if the file has an access ACL whose entries the source does not give. */
     UNKNOWN_ACL,
     SOURCE_CTIME,
+    /** The number of a file's hard links in the file system, which is stored. {@link #LINK_COUNT} may count fewer names. */
+    SOURCE_LINK_COUNT,
     /** The hash of a directory's file handle. */
     SOURCE_HANDLE,
     /** 1 if the entry belongs in the identity map. */

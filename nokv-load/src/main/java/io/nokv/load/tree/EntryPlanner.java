@@ -71,7 +71,7 @@ final class EntryPlanner {
     Mutation.Create creationOf(Directory directory) {
         Directory parent = requireNonNull(directory.parent);
         NewInode inode = directory.entry == null
-                ? IMPLIED_DIRECTORY.withFacts(scan.claim(SourceFacts.NONE, true))
+                ? IMPLIED_DIRECTORY.withFacts(scan.claim(PathEntry.NO_FACTS, true))
                 : directory.entry.newInode(nowNs);
         parent.changed = true;
         return new Mutation.Create(mount, parent.inode, TreePaths.lastName(directory.path), inode);

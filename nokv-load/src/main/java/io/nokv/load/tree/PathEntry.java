@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 /** One path of a source, with the fields that the source gives for it. A field that is not given keeps its default or its stored value. */
 public final class PathEntry {
     private static final List<EntryField> NUMBERS = List.of(EntryField.values());
+    /** The facts of an entry about which the source has shown nothing. */
+    static final SourceFacts NO_FACTS = SourceFacts.NONE.withLacksAtime(true);
 
     /** The path without a leading slash. It is empty for the top directory. */
     public byte[] path = new byte[0];
@@ -102,7 +104,7 @@ public final class PathEntry {
         given &= ~(1 << index);
     }
 
-    /** Gives the entry those of the facts that are known. */
+    /** Gives the entry those of the facts that are known, and removes an access time that the facts mark as unknown. */
     public void setFacts(SourceFacts facts) {
         ownerName = facts.ownerName();
         groupName = facts.groupName();
@@ -110,6 +112,10 @@ public final class PathEntry {
             set(EntryField.ALLOCATED_BYTES, facts.allocatedBytes());
         }
         scanState = facts.scanState();
+        set(EntryField.SOURCE_LINK_COUNT, facts.linkCount());
+        if (facts.lacksAtime()) {
+            clear(ATIME);
+        }
         if (facts.ctimeNs() != 0) {
             set(EntryField.SOURCE_CTIME, facts.ctimeNs());
         }
@@ -187,7 +193,7 @@ public final class PathEntry {
                 : null;
         return new NewInode(actual, (int) get(MODE, mode), (int) get(UID, 0), (int) get(GID, 0),
                 target == null ? initialSize() : target.length, get(RDEV, 0), times, target, false,
-                factsOver(SourceFacts.NONE), get(EntryField.KEPT_INODE, 0)).withCreator(creator);
+                factsOver(NO_FACTS), get(EntryField.KEPT_INODE, 0)).withCreator(creator);
     }
 
     /** Returns the facts that the entry gives, completed with the stored ones that remain true. */
@@ -210,9 +216,16 @@ public final class PathEntry {
                 get(EntryField.SOURCE_HANDLE,
                         get(EntryField.SOURCE_INODE, old.inode()) == old.inode() ? old.handle() : 0),
                 has(EntryField.MAPPED) || old.isMapped(), old.source(), old.isShared(), List.of(),
-                old.isUnconfirmed() || losesConfirmation),
+                old.isUnconfirmed() || losesConfirmation, linkCountOver(old), old.lacksAtime() && !has(ATIME)),
                 isDirectory());
         return facts.isShared() ? facts.withMerged(scan.mergedAfter(old, has(EntryField.SOURCE_INODE))) : facts;
+    }
+
+    /** Returns the link count to store. A directory has none, because NoKV counts its subdirectories itself. */
+    private long linkCountOver(SourceFacts old) {
+        long count = get(EntryField.SOURCE_LINK_COUNT,
+                get(EntryField.SOURCE_INODE, old.inode()) == old.inode() ? old.linkCount() : 0);
+        return isDirectory() || count == 1 ? 0 : count;
     }
 
     /** Returns whether the entry gives all of these facts. */
@@ -221,7 +234,7 @@ public final class PathEntry {
                 && get(EntryField.SOURCE_INODE, 0) == facts.inode()
                 && get(EntryField.SOURCE_BIRTH, 0) == facts.birthNs()
                 && (get(EntryField.MOUNT_POINT, 0) != 0) == facts.isMountPoint()
-                && get(EntryField.SOURCE_CTIME, 0) == facts.ctimeNs()
+                && get(EntryField.SOURCE_CTIME, 0) == facts.ctimeNs() && linkCountOver(facts) == facts.linkCount()
                 && (scanState == null || scanState == facts.scanState())
                 && get(EntryField.SOURCE_HANDLE, facts.handle()) == facts.handle()
                 && (facts.isMapped() || !has(EntryField.MAPPED))

@@ -1,7 +1,9 @@
 package io.nokv.load.tree;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SourceFacts;
@@ -19,6 +21,8 @@ final class Refreshes {
 
     private final WriteContext context;
     private final List<Mutation> steps = new ArrayList<>();
+    /** The database's storage format, or 0 until it is needed. */
+    private int activeFormat;
 
     Refreshes(WriteContext context) {
         this.context = context;
@@ -27,16 +31,26 @@ final class Refreshes {
     void add(Attributes stored, PathEntry entry) {
         long atimeNs = entry.get(EntryField.ATIME, stored.atimeNs());
         // As doubles, the difference cannot overflow.
-        boolean isStale = Math.abs((double) atimeNs - (double) stored.atimeNs()) > ATIME_TOLERANCE_NANOS;
+        boolean isStale = Math.abs((double) atimeNs - (double) stored.atimeNs()) > ATIME_TOLERANCE_NANOS
+                || (stored.facts().lacksAtime() && entry.has(EntryField.ATIME));
         if (!isStale && entry.hasFacts(stored.facts())) {
             return;
         }
         SourceFacts facts = entry.factsOver(stored);
-        boolean hasNewFacts = !facts.equals(stored.facts());
+        boolean hasNewFacts = !facts.equals(stored.facts())
+                && (!facts.inFormat9().equals(stored.facts()) || storesLinkCounts());
         if (isStale || hasNewFacts) {
             steps.add(Mutation.SetAttr.refresh(context.mount(), stored.inode(),
                     entry.has(EntryField.ATIME) ? atimeNs : null, hasNewFacts ? facts : null));
         }
+    }
+
+    /** Returns false if the database would drop a link count, so that each scan would repeat the refresh. */
+    private boolean storesLinkCounts() {
+        if (activeFormat == 0) {
+            activeFormat = TreeWriter.RETRIES.call(context.namespace(), Namespace::storageFormat).active();
+        }
+        return activeFormat >= FormatFeature.LINK_COUNTS_AND_UNKNOWN_ATIMES.format();
     }
 
     void commit() {

@@ -26,13 +26,13 @@ record EntryDetails(String path, Stat stat, @Nullable ContentReference content, 
     private static final int MAX_PREVIEW_BYTES = 1_024;
 
     /** The attributes of an inode, with unsigned owners. The names of its owner and group are empty if they are unknown. */
-    record Stat(long inode, FileType type, int mode, long uid, long gid, long links, long size, long rdev, long atimeNs,
-            long mtimeNs, long ctimeNs, long createdNs, long version, @Nullable String target,
+    record Stat(long inode, FileType type, int mode, long uid, long gid, long links, long size, long rdev,
+            @Nullable Long atimeNs, long mtimeNs, long ctimeNs, long createdNs, long version, @Nullable String target,
             SourceFacts.ScanState scan, boolean mountPoint, String ownerName, String groupName) {
         static Stat of(Attributes a) {
             return new Stat(a.inode(), a.type(), a.mode(), Integer.toUnsignedLong(a.uid()),
-                    Integer.toUnsignedLong(a.gid()), a.linkCount(), a.size(), a.rdev(), a.atimeNs(), a.mtimeNs(),
-                    a.ctimeNs(), a.createdNs(), a.version(),
+                    Integer.toUnsignedLong(a.gid()), a.totalLinkCount(), a.size(), a.rdev(),
+                    a.facts().lacksAtime() ? null : a.atimeNs(), a.mtimeNs(), a.ctimeNs(), a.createdNs(), a.version(),
                     a.target() == null ? null : NameEscapes.escape(a.target()), a.facts().scanState(),
                     a.facts().isMountPoint(), a.facts().ownerName(), a.facts().groupName());
         }

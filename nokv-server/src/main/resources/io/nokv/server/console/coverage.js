@@ -64,7 +64,7 @@ export class Coverage {
    * have allocated bytes, which distinguishes them from objects and from files that were written to NoKV.
    */
   hasAccessTime() {
-    const condition = (source) => (source?.maintained === false ? 'FALSE' : source?.is_list ? 'TRUE' : 'allocated_bytes IS NOT NULL');
+    const condition = (source) => (source?.maintained === false ? 'FALSE' : `atime IS NOT NULL${source?.is_list ? '' : ' AND allocated_bytes IS NOT NULL'}`);
     const nearestFirst = this.access_times.toSorted((a, b) => b.path.length - a.path.length || (b.maintained === false) - (a.maintained === false));
     const isAbove = (source) => isWithin(this.path ?? '/', source.path);
     const rest = condition(nearestFirst.find(isAbove));

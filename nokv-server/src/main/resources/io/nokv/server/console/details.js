@@ -89,6 +89,6 @@ export function details(entry, where, isBeside, signal) {
     facts(source === null || source.path === entry.path ? null : ['In NoKV', name(entry.path)], ['Type', typeName(stat.type)], stat.target === null ? null : ['Target', name(stat.target)],
       stat.type.endsWith('DEVICE') ? ['Device', stat.rdev] : null, ['Mode', el('code', {}, permissions(stat)), ` (${stat.mode.toString(8).padStart(4, '0')})`],
       sourceMarks(stat) === '' ? null : ['In the source', sourceMarks(stat)], ['Links', stat.links], ['Inode', stat.inode], ['Version', stat.version], ['Modified', instant(stat.mtime_ns)],
-      ['Changed', instant(stat.ctime_ns)], ['Accessed', instant(stat.atime_ns)], ['Created', instant(stat.created_ns)]),
+      ['Changed', instant(stat.ctime_ns)], ['Accessed', (stat.atime_ns ?? null) === null ? 'Unknown' : instant(stat.atime_ns)], ['Created', instant(stat.created_ns)]),
     ...reference(entry), ...xattrs(entry), changes(where, entry, signal)].filter((part) => part !== null);
 }

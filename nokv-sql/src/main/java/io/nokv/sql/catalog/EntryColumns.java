@@ -2,6 +2,7 @@ package io.nokv.sql.catalog;
 
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import java.nio.ByteBuffer;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.calcite.sql.type.SqlTypeName;
+import org.jspecify.annotations.Nullable;
 
 /** The columns of names and attributes, shared by tables and functions. */
 final class EntryColumns {
@@ -64,16 +66,18 @@ final class EntryColumns {
         columns.add(TableColumn.bigint("gid", "Group ID, from 0 to 4294967295",
                 (_, s) -> Integer.toUnsignedLong(a.apply(s).gid())));
         columns.add(TableColumn.bigint("link_count",
-                "Number of hard links; for a directory, 2 plus the number of subdirectories",
-                (_, s) -> a.apply(s).linkCount()));
-        columns.add(TableColumn.timestamp("atime", "Time of the last access", (_, s) -> millis(a.apply(s).atimeNs())));
+                "Number of hard links, also in the source; for a directory, 2 plus the number of subdirectories",
+                (_, s) -> a.apply(s).totalLinkCount()));
+        columns.add(new TableColumn("atime", SqlTypeName.TIMESTAMP, 3, true,
+                "Time of the last access; NULL if the source has not shown it",
+                (_, s) -> atimeNs(a.apply(s)) instanceof Long nanos ? millis(nanos) : null));
         columns.add(TableColumn.timestamp("mtime", "Time of the last content modification",
                 (_, s) -> millis(a.apply(s).mtimeNs())));
         columns.add(TableColumn.timestamp("ctime", "Time of the last inode change",
                 (_, s) -> millis(a.apply(s).ctimeNs())));
         columns.add(TableColumn.timestamp("created_at", "Creation time", (_, s) -> millis(a.apply(s).createdNs())));
-        columns.add(TableColumn.bigint("atime_ns", "atime in nanoseconds since the Unix epoch",
-                (_, s) -> a.apply(s).atimeNs()));
+        columns.add(new TableColumn("atime_ns", SqlTypeName.BIGINT, 0, true,
+                "atime in nanoseconds since the Unix epoch", (_, s) -> atimeNs(a.apply(s))));
         columns.add(TableColumn.bigint("mtime_ns", "mtime in nanoseconds since the Unix epoch",
                 (_, s) -> a.apply(s).mtimeNs()));
         columns.add(TableColumn.bigint("ctime_ns", "ctime in nanoseconds since the Unix epoch",
@@ -91,6 +95,11 @@ final class EntryColumns {
         } catch (CharacterCodingException e) {
             return null;
         }
+    }
+
+    private static @Nullable Long atimeNs(Attributes inode) {
+        long nanos = EntryBlock.atimeOf(inode);
+        return nanos == EntryBlock.UNKNOWN_TIME ? null : nanos;
     }
 
     static Long millis(long nanos) {

@@ -303,6 +303,12 @@ final class EntryChanges {
         }
     }
 
+    /** Returns whether a statement assigns NULL to an atime that is NULL already. A known atime cannot become NULL. */
+    private boolean keepsUnknownAtime(Object[] row, String mount, long inode) {
+        return (rows.gives("atime") || rows.gives("atime_ns")) && nanos(row, "atime", false) == null
+                && portions.current().getAttr(mount, inode).facts().lacksAtime();
+    }
+
     private void update(Object[] row, int number) {
         String mount = (String) rows.known(row, "mount");
         long inode = rows.knownLong(row, "inode");
@@ -335,7 +341,7 @@ final class EntryChanges {
             }
             portions.add(new Mutation.SetAttr(mount, inode, mode == null ? null : (Integer) requireMode(mode),
                     owner("uid", rows.givenNotNull(row, "uid")), owner("gid", rows.givenNotNull(row, "gid")), size,
-                    nanos(row, "atime", true),
+                    keepsUnknownAtime(row, mount, inode) ? null : nanos(row, "atime", true),
                     nanos(row, "mtime", true), nanos(row, "ctime", true)));
             // The mtime and ctime of a directory are counters, whose updates do not conflict with each other.
             written |= setsInodeRow || (change.table() != NamespaceTable.INODES && !EntryOrder.isDirectory(rows, row));

@@ -308,6 +308,7 @@ final class Relations {
             case "type" -> creates ? "'FILE'" : "NULL";
             case "scope", "directory" -> Long.toString(Namespace.ROOT_INODE);
             case "after_version" -> "0";
+            case "atime" -> "CURRENT_TIMESTAMP";
             case "size", "uid", "gid", "limit_bytes", "limit_inodes" -> "0";
             default -> column.type() == SqlTypeName.TIMESTAMP && !column.nullable() ? "CURRENT_TIMESTAMP" : "NULL";
         };

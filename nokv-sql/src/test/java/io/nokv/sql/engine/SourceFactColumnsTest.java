@@ -15,6 +15,7 @@ import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.sql.api.SqlSession;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -110,6 +111,62 @@ class SourceFactColumnsTest {
                             + from),
                     from);
         }
+    }
+
+    @Test
+    void theLinkCountIncludesTheNamesInTheSource() {
+        sql.update("CREATE INDEX by_size ON files (size)");
+        long shared = file(ROOT, "shared", 77, SourceFacts.NONE.withLinkCount(2));
+        sql.fs.apply(new Mutation.Create(MOUNT, ROOT, FileName.of("symlink"),
+                new NewInode(FileType.SYMLINK, 0777, 0, 0, 1, 0, null, new byte[]{'c'})
+                        .withFacts(SourceFacts.NONE.withLinkCount(300))));
+        assertAll(Stream
+                .of("files WHERE path = '/shared'", "files WHERE size = 77", "files WHERE name LIKE 's%d'",
+                        "entries WHERE name = 'shared'", "inodes WHERE inode = " + shared)
+                .map(from -> gives("2", "SELECT link_count FROM " + from)));
+        assertAll(gives("f image", "SELECT name FROM files WHERE link_count = 1 ORDER BY 1"),
+                gives("300", "SELECT max(link_count) FROM files"));
+        sql.fs.link(shared, ROOT, "second");
+        sql.fs.link(shared, ROOT, "third");
+        assertAll(gives("3", "SELECT DISTINCT link_count FROM files WHERE size = 77"));
+        sql.fs.unlink(ROOT, "second");
+        sql.fs.unlink(ROOT, "third");
+        assertAll(gives("2", "SELECT link_count FROM files WHERE name LIKE 's%d'"));
+    }
+
+    @Test
+    void anUnknownAccessTimeIsNull() {
+        sql.fs.unlink(ROOT, "other");
+        for (int d = 0; d < 3; d++) {
+            long directory = sql.fs.mkdir(ROOT, "many" + d);
+            int unknown = d;
+            sql.fs.namespace().transact(IntStream.range(0, 3_000)
+                    .mapToObj(i -> new Mutation.Create(MOUNT, directory, FileName.of("f" + i),
+                            new NewInode(FileType.FILE, 0644, 0, 0, 3, 0,
+                                    new NewInode.Times(1_000_000L * (i - 9), 7, 7), null)
+                                    .withFacts(SourceFacts.NONE.withLacksAtime(i % 2 < unknown))))
+                    .toList(), null);
+        }
+        for (int round = 0; round < 3; round++) {
+            assertAll(gives("4500", "SELECT count(*) FROM files WHERE atime IS NULL"),
+                    gives("NULL|NULL", "SELECT atime, atime_ns FROM files WHERE path = '/many2/f1'"),
+                    gives("1500", "SELECT count(*) FROM files WHERE path LIKE '/many1/%' AND atime_ns IS NULL"));
+            for (String query : List.of("SELECT count(atime), min(atime), max(atime_ns), min(atime_ns) FROM @",
+                    "SELECT count(DISTINCT atime), sum(atime_ns) FROM @ AND size = 3",
+                    "SELECT count(*) FROM @ AND atime < TIMESTAMP '1970-01-01 00:00:01'",
+                    "SELECT count(*) FROM @ AND atime_ns <> 0", "SELECT count(*) FROM @ AND atime IS NOT NULL",
+                    "SELECT count(*) FROM @ AND (atime_ns < 0 OR atime_ns IS NULL)",
+                    "SELECT atime, count(*) FROM @ GROUP BY 1 ORDER BY 2 DESC, 1 LIMIT 3",
+                    "SELECT atime FROM @ ORDER BY atime LIMIT 3", "SELECT atime FROM @ ORDER BY atime DESC LIMIT 3",
+                    "SELECT atime_ns, inode FROM @ ORDER BY 1 NULLS FIRST, 2 DESC LIMIT 3",
+                    "SELECT atime_ns FROM @ ORDER BY 1 DESC NULLS LAST LIMIT 3")) {
+                assertEquals(sql.lines(query.replace("@", "inodes WHERE type = 'FILE'")),
+                        sql.lines(query.replace("@", "files WHERE type = 'FILE'")), query);
+            }
+        }
+        sql.update("UPDATE files SET mode = 0, atime = atime WHERE path = '/many2/f1'");
+        sql.update("UPDATE files SET atime_ns = 5 WHERE path = '/many2/f2'");
+        assertAll(gives("f2|5", "SELECT name, atime_ns FROM files WHERE path LIKE '/many2/%' AND atime < now()"));
     }
 
     /** The table inodes reads the rows themselves. */

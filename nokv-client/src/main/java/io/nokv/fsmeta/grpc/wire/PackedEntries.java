@@ -29,6 +29,13 @@ public final class PackedEntries {
     private boolean hasAllFacts = true;
     private boolean hasSources = true;
     private boolean hasUnconfirmed = true;
+    private boolean hasLinkCounts = true;
+
+    /** Declares whether the client can decode the facts of format 10. */
+    public PackedEntries withLinkCounts(boolean accepted) {
+        hasLinkCounts = accepted;
+        return this;
+    }
 
     /** Declares whether the client can decode the mark of an unconfirmed entry. */
     public PackedEntries withUnconfirmed(boolean accepted) {
@@ -64,10 +71,11 @@ public final class PackedEntries {
         } else {
             out.varint(target.length + 1L).raw(target);
         }
-        SourceFacts known = hasUnconfirmed ? a.facts() : a.facts().withUnconfirmed(false);
+        SourceFacts all = hasLinkCounts ? a.facts() : a.facts().inFormat9();
+        SourceFacts known = hasUnconfirmed ? all : all.withUnconfirmed(false);
         (!hasAllFacts ? known.inFormat5() : hasSources ? known : known.inFormat7()).write(facts,
                 a.mtimeNs());
-        int neededFacts = a.facts().isEmpty() ? factsLength : facts.size();
+        int neededFacts = all.isEmpty() ? factsLength : facts.size();
         if (length > 0 && out.size() + neededFacts > maxBytes) {
             return false;
         }

@@ -114,7 +114,7 @@ public final class WireValues {
                 .setGroupName(facts.groupName()).setInode(facts.inode()).setBirthNs(facts.birthNs())
                 .setMountPoint(facts.isMountPoint()).setCtimeNs(facts.ctimeNs()).setHandle(facts.handle())
                 .setSource(facts.source()).setShared(facts.isShared()).setUnconfirmed(facts.isUnconfirmed())
-                .setMapped(facts.isMapped())
+                .setMapped(facts.isMapped()).setLinkCount(facts.linkCount()).setLacksAtime(facts.lacksAtime())
                 .setUnread(facts.scanState() == SourceFacts.ScanState.UNREAD)
                 .setExcluded(facts.scanState() == SourceFacts.ScanState.EXCLUDED);
         if (facts.allocatedBytes() != SourceFacts.UNKNOWN) {
@@ -137,7 +137,7 @@ public final class WireValues {
                 info.getHandle(), info.getMapped(), info.getSource(), info.getShared(),
                 info.getMergedList().stream().map(each -> new SourceFacts.MergedDirectory(each.getSource(),
                         each.getInode(), each.getBirthNs(), each.getHandle())).toList(),
-                info.getUnconfirmed());
+                info.getUnconfirmed(), info.getLinkCount(), info.getLacksAtime());
     }
 
     public static EntryInfo entry(Entry e) {

@@ -22,6 +22,7 @@ import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.proto.fsmeta.v1.InodeInfo;
 import io.nokv.proto.fsmeta.v1.MountInfo;
@@ -92,6 +93,22 @@ class WireRoundTripTest {
                         () -> PackedEntries.decode(7, bytes.substring(0, bytes.size() - 1)));
             }
         });
+    }
+
+    @Test
+    void onlyANewClientReceivesTheFactsOfFormat10() {
+        SourceFacts old = new SourceFacts(512, "a", "b", 7, 8, false, 9, SourceFacts.ScanState.EXCLUDED, 0, true);
+        for (SourceFacts facts : List.of(old.withLinkCount(300), old.withLacksAtime(true),
+                SourceFacts.NONE.withLinkCount(2).withLacksAtime(true))) {
+            assertEquals(facts, WireValues.facts(WireValues.facts(facts)));
+            for (boolean isNew : List.of(false, true)) {
+                PackedEntries packed = new PackedEntries().withLinkCounts(isNew);
+                packed.add(new Entry(7, name(),
+                        new Attributes(1, FileType.FILE, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, null, facts)), 1_000);
+                assertEquals(isNew ? facts : facts.inFormat9(), PackedEntries
+                        .decode(7, packed.finish(), packed.finishFacts()).get(0).attributes().facts());
+            }
+        }
     }
 
     @Test

@@ -132,7 +132,8 @@ public final class CreatePrimitive {
         long kept = c.inode().number();
         MountRestoreRecord restore = kept == 0 ? null : m.keepInode(directory, kept);
         long inode = restore == null ? m.newInode(directory, c.parent(), parent.state()) : kept;
-        InodeBody body = body(n, m.nowNs(), n.facts()).withCreator(PrivateChanges.creatorOf(m, c));
+        InodeBody body = body(n, m.nowNs(), SetAttrPrimitive.storable(m, n.facts()))
+                .withCreator(PrivateChanges.creatorOf(m, c));
         PrivateChanges.admit(m, body.type(), body.mode(), body.creator());
         IndexEntries.factsChanged(m, inode, SourceFacts.NONE, body.facts());
         if (content != null) {
@@ -219,7 +220,8 @@ public final class CreatePrimitive {
     private static InodeBody body(NewInode n, long nowNs, SourceFacts facts) {
         boolean directory = n.type() == FileType.DIRECTORY;
         long size = n.target() == null ? n.size() : n.target().length;
-        long atime = n.times() == null ? nowNs : n.times().atimeNs();
+        // Interfaces such as stat need a number for an unknown atime.
+        long atime = n.times() == null ? nowNs : facts.lacksAtime() ? n.times().mtimeNs() : n.times().atimeNs();
         long mtime = directory ? 0 : n.times() == null ? nowNs : n.times().mtimeNs();
         long ctime = directory ? 0 : n.times() == null ? nowNs : n.times().ctimeNs();
         byte[] target = n.target() == null ? null : n.target().clone();

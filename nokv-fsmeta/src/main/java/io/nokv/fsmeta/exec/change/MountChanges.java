@@ -79,6 +79,7 @@ public final class MountChanges {
     /** The remote reads of a transaction with many steps; null otherwise. */
     private RemoteReads batched;
     private @Nullable String removalPrefix;
+    boolean dropsNewFacts;
     /** Null until an inode keeps its number. */
     private @Nullable MountRestoreRecord restore;
 

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.change;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
@@ -58,7 +59,8 @@ final class SetAttrPrimitive {
     }
 
     private static InodeBody refreshed(MountChanges m, Mutation.SetAttr s, InodeBody b, long rowVersion) {
-        SourceFacts facts = s.facts() == null ? b.facts() : replacing(b.facts(), s.facts());
+        SourceFacts facts = (s.facts() == null ? b.facts() : replacing(m, b.facts(), s.facts()))
+                .withLacksAtime(stillLacksAtime(s, b));
         IndexEntries.factsChanged(m, s.inode(), b.facts(), facts);
         return b.refreshed(s.atimeNs() == null ? b.atimeNs() : s.atimeNs(), facts, b.version(rowVersion));
     }
@@ -168,9 +170,10 @@ final class SetAttrPrimitive {
             XattrPrimitive.followMode(m, s.inode(), s.mode());
         }
         SourceFacts facts = s.facts() != null
-                ? replacing(b.facts(), s.facts())
+                ? replacing(m, b.facts(), s.facts())
                 : b.facts().after(size != b.size(), s.uid() != null && s.uid() != b.uid(),
                         s.gid() != null && s.gid() != b.gid());
+        facts = facts.withLacksAtime(stillLacksAtime(s, b));
         // An import sets the source's ctime after each link that it has found there.
         if (s.facts() == null && s.ctimeNs() != null && s.ctimeNs() == facts.ctimeNs()) {
             facts = facts.withUnconfirmed(false);
@@ -191,12 +194,26 @@ final class SetAttrPrimitive {
         return ContentPrimitive.resize(m, s.inode(), b, after);
     }
 
+    private static boolean stillLacksAtime(Mutation.SetAttr s, InodeBody before) {
+        return before.facts().lacksAtime() && s.atimeNs() == null && !s.has(SetAttrOption.ATIME_NOW);
+    }
+
+    /** Returns the facts without those that the active storage format lacks. */
+    static SourceFacts storable(MountChanges m, SourceFacts facts) {
+        // A gateway sends a request for each check of an inactive feature, so a transaction does not repeat the check.
+        if (facts.needsFormat10() && !m.dropsNewFacts) {
+            m.dropsNewFacts = !m.changes.shared.runner.isActive(FormatFeature.LINK_COUNTS_AND_UNKNOWN_ATIMES);
+        }
+        return m.dropsNewFacts ? facts.inFormat9() : facts;
+    }
+
     private static long time(MountChanges m, boolean now, Long given, long before) {
         return now ? m.present(before) : given != null ? given : before;
     }
 
     /** Returns the facts to store. The entry keeps its source unless they name one, which the commands of earlier releases never do. */
-    private static SourceFacts replacing(SourceFacts stored, SourceFacts given) {
+    private static SourceFacts replacing(MountChanges m, SourceFacts stored, SourceFacts offered) {
+        SourceFacts given = storable(m, offered);
         return given.source() == 0
                 ? given.withSource(stored.source(), stored.isShared()).withUnconfirmed(stored.isUnconfirmed())
                 : given;

@@ -28,7 +28,9 @@ import java.util.Set;
  */
 public final class BlockScan implements Rows<EntryBlock> {
     private static final int FIRST_BLOCK = 16;
-    private static final Set<Field> TIMES = EnumSet.of(Field.ATIME, Field.MTIME, Field.CTIME, Field.CREATED);
+    /** The times, and the link count, which a row stores after them. */
+    private static final Set<Field> TIMES = EnumSet.of(Field.ATIME, Field.MTIME, Field.CTIME, Field.CREATED,
+            Field.LINK_COUNT);
     private static final Set<Field> OWNERS = EnumSet.of(Field.MODE, Field.UID, Field.GID);
 
     private final NamespaceReads reads;
@@ -243,13 +245,13 @@ public final class BlockScan implements Rows<EntryBlock> {
             gids[i] = dentry.gid();
         }
         if (times) {
-            atimes[i] = dentry.atimeNs();
+            atimes[i] = dentry.lacksAtime() ? EntryBlock.UNKNOWN_TIME : dentry.atimeNs();
             mtimes[i] = dentry.mtimeNs();
             ctimes[i] = dentry.ctimeNs();
             births[i] = dentry.createdNs();
+            links[i] = Math.max(1, dentry.sourceLinks());
         }
         if (ofDirectories) {
-            links[i] = 1;
             versions[i] = dentry.hasKeptVersion() && decoded(i, parent) instanceof DentryRecord.Embedded e
                     ? e.body().version(version)
                     : version;

@@ -146,7 +146,7 @@ final class RequestDigest {
         if (n.inheritsGroup()) {
             out.u8(1);
         }
-        if (n.facts() != null && !n.facts().isEmpty()) {
+        if (n.facts() != null && !n.facts().inFormat9().isEmpty()) {
             n.facts().inFormat5().write(out.u8('F'), 0);
         }
         if (n.number() != 0) {

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.record.inode;
 
 import io.nokv.base.codec.Slice;
 import io.nokv.base.codec.VarintWord;
+import io.nokv.fsmeta.api.FactsPrefix;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.RowKind;
@@ -44,6 +45,8 @@ public final class DentryHead {
     private long mtimeNs;
     private long ctimeNs;
     private long createdNs;
+    private long sourceLinks;
+    private boolean lacksAtime;
 
     /** Reads a dentry of {@code parent}, its times only with {@code times}; false when that is left to the other decoder. */
     public boolean read(Slice value, long parent, boolean times) {
@@ -195,6 +198,23 @@ public final class DentryHead {
         boolean directory = type == FileType.DIRECTORY.code();
         mtimeNs = directory ? 0 : createdNs + signedVarint();
         ctimeNs = directory ? 0 : mtimeNs + signedVarint();
+        sourceLinks = 0;
+        lacksAtime = false;
+        if ((bodyFlags & InodeBody.FACTS) != 0) {
+            readFactsPrefix();
+        }
+    }
+
+    private void readFactsPrefix() {
+        long targetBytes = type == FileType.SYMLINK.code() ? varint() : 0;
+        if (targetBytes >= end - at) {
+            broken = true;
+            return;
+        }
+        at += (int) targetBytes;
+        int first = bytes[at++];
+        lacksAtime = FactsPrefix.lacksAtime(first);
+        sourceLinks = FactsPrefix.hasLinkCount(first) ? varint() : 0;
     }
 
     private long signedVarint() {
@@ -242,6 +262,8 @@ public final class DentryHead {
             mtimeNs = body.mtimeNs();
             ctimeNs = body.ctimeNs();
             createdNs = body.createdNs();
+            sourceLinks = body.facts().linkCount();
+            lacksAtime = body.facts().lacksAtime();
         }
     }
 
@@ -289,6 +311,16 @@ public final class DentryHead {
 
     public long size() {
         return size;
+    }
+
+    /** Returns the link count of the source's facts. It is read with the times. */
+    public long sourceLinks() {
+        return sourceLinks;
+    }
+
+    /** Returns whether {@link #atimeNs} is a substitute for an unknown time. It is read with the times. */
+    public boolean lacksAtime() {
+        return lacksAtime;
     }
 
     public long atimeNs() {

@@ -31,7 +31,7 @@ public record InodeBody(FileType type, int mode, int uid, int gid, long size, lo
     /** The flag of a file with a {@link ContentRecord}. */
     static final int CONTENT = 32;
     static final int KEPT_VERSION = 128;
-    private static final int FACTS = 64;
+    static final int FACTS = 64;
     private static final int RDEV = 8;
     private static final int XATTRS = 16;
     private static final int TYPE_MASK = 7;

@@ -16,10 +16,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /** Conditions on entries that come side by side: decided where they lie, so that only the rows that pass are made. */
 public final class BlockConditions {
-    /** A condition; no column of an entry is NULL. */
+    /** A condition on the fields of an entry. */
     public interface Condition {
         boolean holds(EntryBlock block, int i);
 
@@ -162,13 +163,14 @@ public final class BlockConditions {
     /**
      * Whether a column of numbers lies in one of some intervals, both ends of each included. They are sorted and disjoint.
      *
+     * @param withNull whether the condition also holds for NULL
      * @return null when the column has others
      */
-    public static Condition within(String column, long[] lows, long[] highs) {
+    public static Condition within(String column, long[] lows, long[] highs, boolean withNull) {
         Field field = BlockReader.number(column);
         Field time = BlockReader.time(column);
         if (time == null) {
-            return field == null ? null : within(field, lows, highs);
+            return field == null ? null : within(field, lows, highs, withNull);
         }
         long first = Math.floorDiv(Long.MIN_VALUE, NANOS_PER_MILLI);
         long last = Math.floorDiv(Long.MAX_VALUE, NANOS_PER_MILLI);
@@ -178,7 +180,22 @@ public final class BlockConditions {
                         .toArray(),
                 Arrays.stream(possible)
                         .mapToLong(k -> highs[k] >= last ? Long.MAX_VALUE : (highs[k] + 1) * NANOS_PER_MILLI - 1)
-                        .toArray());
+                        .toArray(),
+                withNull);
+    }
+
+    /** Adapts intervals to the atime, whose lowest number stands for NULL. */
+    private static Condition within(Field field, long[] lows, long[] highs, boolean withNull) {
+        if (field != Field.ATIME) {
+            return within(field, lows, highs);
+        }
+        long[] ofNull = withNull ? new long[]{EntryBlock.UNKNOWN_TIME} : new long[0];
+        int skipped = highs.length > 0 && highs[0] == EntryBlock.UNKNOWN_TIME ? 1 : 0;
+        return within(field,
+                LongStream.concat(Arrays.stream(ofNull),
+                        Arrays.stream(lows).skip(skipped).map(low -> Math.max(low, EntryBlock.UNKNOWN_TIME + 1)))
+                        .toArray(),
+                LongStream.concat(Arrays.stream(ofNull), Arrays.stream(highs).skip(skipped)).toArray());
     }
 
     /** Whether the type is one of these. */

@@ -126,6 +126,9 @@ public final class BlockReader {
         }
         Object[] row = new Object[forms.length];
         for (int c : places) {
+            if (fields[c] == Field.ATIME && block.number(Field.ATIME, i) == EntryBlock.UNKNOWN_TIME) {
+                continue;
+            }
             row[c] = switch (forms[c]) {
                 case NOTHING -> null;
                 case FACT -> facts[c].of(block, i);

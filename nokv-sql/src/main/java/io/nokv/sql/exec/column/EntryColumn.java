@@ -24,11 +24,11 @@ public abstract class EntryColumn implements BatchColumn {
     }
 
     @Override
-    public final boolean isOrdered() {
+    public boolean isOrdered() {
         return isBigint();
     }
 
-    /** Returns a bound on the cells of a block without reading them. Only for a column that {@link #isBigint}. */
+    /** Returns a bound on the cells of a block without reading them. Only for a column that {@link #isOrdered}. */
     public long bound(EntryBlock block, boolean upper) {
         throw new AssertionError("minimum and maximum bounds are available only for BIGINT columns");
     }
@@ -90,7 +90,9 @@ public abstract class EntryColumn implements BatchColumn {
             case "name_bytes" -> new NameBytes();
             case "type" -> new Type();
             case "mode" -> new Mode();
-            case "atime", "mtime", "ctime", "created_at" -> new Millis(BlockReader.field(column));
+            case "atime" -> new AccessTime(NANOS_PER_MILLI);
+            case "atime_ns" -> new AccessTime(1);
+            case "mtime", "ctime", "created_at" -> new Millis(BlockReader.field(column));
             default -> new Bigint(BlockReader.field(column));
         };
     }
@@ -272,6 +274,49 @@ public abstract class EntryColumn implements BatchColumn {
             for (int i = 0; i < rows.count(); i++) {
                 cells[i] = Math.floorDiv(cells[i], NANOS_PER_MILLI);
             }
+        }
+    }
+
+    /** The access time in some unit. NULL has the cell {@link EntryBlock#UNKNOWN_TIME}. */
+    private static final class AccessTime extends Numbers {
+        private final long unitNanos;
+
+        AccessTime(long unitNanos) {
+            super(Field.ATIME);
+            this.unitNanos = unitNanos;
+        }
+
+        @Override
+        public boolean isOrdered() {
+            return true;
+        }
+
+        @Override
+        public boolean isBigintIn(EntryBlock block) {
+            return block.min(field) != EntryBlock.UNKNOWN_TIME || Arrays.stream(block.numbers(field), 0, block.count())
+                    .noneMatch(nanos -> nanos == EntryBlock.UNKNOWN_TIME);
+        }
+
+        @Override
+        public long bound(EntryBlock block, boolean upper) {
+            // A sort can put NULL at either end.
+            if (block.min(field) == EntryBlock.UNKNOWN_TIME) {
+                return upper ? Long.MAX_VALUE : Long.MIN_VALUE;
+            }
+            return Math.floorDiv(upper ? block.max(field) : block.min(field), unitNanos);
+        }
+
+        @Override
+        public void read(EntryRows rows, long[] cells) {
+            super.read(rows, cells);
+            for (int i = 0; unitNanos != 1 && i < rows.count(); i++) {
+                cells[i] = cells[i] == EntryBlock.UNKNOWN_TIME ? cells[i] : Math.floorDiv(cells[i], NANOS_PER_MILLI);
+            }
+        }
+
+        @Override
+        public Object value(byte[] names, long cell) {
+            return cell == EntryBlock.UNKNOWN_TIME ? null : cell;
         }
     }
 

@@ -147,7 +147,7 @@ final class BlockLowering {
     private static Condition numbers(String column, ColumnRange range, @Nullable Frame frame) {
         List<KeyRanges.Longs> numbers = KeyRanges.longs(range.spans(), Long.MIN_VALUE, null, frame);
         return BlockConditions.within(column, numbers.stream().mapToLong(KeyRanges.Longs::from).toArray(),
-                numbers.stream().mapToLong(KeyRanges.Longs::to).toArray());
+                numbers.stream().mapToLong(KeyRanges.Longs::to).toArray(), range.withNull());
     }
 
     private static @Nullable Condition matching(Fact.TextPattern pattern) {
