@@ -14,7 +14,14 @@ public final class UploadHeaders {
             + "(file-)?[acm]time|btime|goog-reserved-file-[am]time|src_last_modified_millis|(s3cmd|mc)-attrs"
             + "|content-md5|md5chksum|(md5|sha1|sha256|sha512)(sum)?|crc32c?)");
 
+    private static final Pattern DIGEST = Pattern.compile("user\\.((md5|sha\\d+|blake\\d[bs]?\\d*|sm3)(sum)?|crc32c?)");
+
     private UploadHeaders() {}
+
+    /** Returns whether an attribute is named after a hash function, as {@code user.md5} is. */
+    public static boolean isDigest(XattrName name) {
+        return DIGEST.matcher(name.escaped()).matches();
+    }
 
     /** Returns whether an attribute holds a standard header, such as the content type, as opposed to metadata or a tag. */
     public static boolean isHeader(XattrName name) {

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.SourceFacts;
+import io.nokv.fsmeta.api.UploadHeaders;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.load.input.AdaptedRows;
@@ -19,12 +20,14 @@ import io.nokv.load.list.ColumnMapping.Column;
 import io.nokv.load.tree.EntryField;
 import io.nokv.load.tree.PathEntry;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -331,9 +334,25 @@ final class EntryParser {
             }
         }
         entry.content = content.toContent(entry);
+        if (entry.content != null && content.kind == null && !seen.contains(PathField.XATTRS)
+                && !entry.xattrs.isEmpty()) {
+            entry.xattrs = entry.xattrs.stream().filter(xattr -> !repeatsChecksum(xattr))
+                    .collect(Collectors.toCollection(ArrayList::new));
+        }
         if (entry.content != null && entry.content.size() > 0 && !entry.has(EntryField.SIZE)) {
             entry.set(EntryField.SIZE, entry.content.size());
         }
+    }
+
+    /**
+     * Returns whether a column such as {@code sha256} has only given the checksum. The attribute of an MD5 hash stays,
+     * because it shows readers that the checksum is not an ETag. So does an attribute that the user has named.
+     */
+    private boolean repeatsChecksum(Xattr xattr) {
+        String name = xattr.name().escaped();
+        return !name.equals("user.md5") && Arrays.equals(xattr.value(), content.checksum.getBytes(UTF_8))
+                && UploadHeaders.isDigest(xattr.name()) && mapping.columns().stream().anyMatch(
+                        each -> xattr.name().equals(each.attribute()) && name.equalsIgnoreCase("user." + each.name()));
     }
 
     private static void checkXattrs(List<Xattr> xattrs) {

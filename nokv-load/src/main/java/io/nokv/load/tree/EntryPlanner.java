@@ -167,7 +167,8 @@ final class EntryPlanner {
     /** Writes the unchanged attributes again that the server removes when the bytes change. */
     void renewUploadHeaders(long inode, PathEntry entry, List<Xattr> stored) {
         for (Xattr xattr : entry.xattrs) {
-            if (UploadHeaders.describesBytes(xattr.name()) && stored.contains(xattr)) {
+            if ((UploadHeaders.describesBytes(xattr.name()) || UploadHeaders.isDigest(xattr.name()))
+                    && stored.contains(xattr)) {
                 batch.add(new Mutation.SetXattr(mount, inode, xattr.name(), xattr.value(), Mutation.XattrMode.ANY),
                         entry);
             }

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.UploadHeaders;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.tree.Directory.Child;
 import io.nokv.load.tree.Directory.Segment;
@@ -184,18 +185,25 @@ final class FileWrites implements Runnable {
         Attributes stored = match.stored.attributes();
         return stored.type() == FileType.FILE
                 && (match.entry.content != null || match.entry.get(EntryField.SIZE, stored.size()) != stored.size()
-                        || (context.source().pinsMtimes()
-                                && match.entry.get(EntryField.MTIME, stored.mtimeNs()) != stored.mtimeNs()));
+                        || isRewritten(match.entry, stored));
     }
 
-    /** Drops the checksum of an indexed file that has been rewritten with the same size. A file tree shows that only by the mtime. */
+    /** Returns whether the source shows that a file may have other bytes, even if it has the stored size. */
+    private boolean isRewritten(PathEntry entry, Attributes stored) {
+        // Only an equal ctime shows that a file with a new inode number is the same, and has merely been renumbered.
+        return entry.get(EntryField.MTIME, stored.mtimeNs()) != stored.mtimeNs() || context.isOtherFile(entry, stored)
+                || (entry.hasOtherIdentityThan(stored) && !entry.has(EntryField.CTIME));
+    }
+
+    /** Drops the checksum of an indexed file that has been rewritten or replaced. Another size clears it anyway. */
     private void dropOutdatedChecksum(PathEntry entry, Attributes stored, Content content) {
-        // The source sets no content for a location that is not its own. The checksum then describes that other copy.
-        boolean isIndexed = content.kind() == Content.Kind.NONE
-                || (content.kind() == Content.Kind.LOCATION && entry.content != null);
-        if (isIndexed && !content.checksum().isEmpty() && context.source().pinsMtimes()
-                && entry.get(EntryField.SIZE, stored.size()) == stored.size()
-                && entry.get(EntryField.MTIME, stored.mtimeNs()) != stored.mtimeNs()) {
+        // The source sets no content for a location that is not its own. The checksum then describes that other copy,
+        // unless the location is pinned to the mtime that the file no longer has.
+        boolean isIndexed = content.kind() == Content.Kind.NONE || (content.kind() == Content.Kind.LOCATION
+                && (entry.content != null
+                        || (content.hasMtimePin() && !content.isPinnedToOtherMtime(stored.mtimeNs()))));
+        if (isIndexed && !content.checksum().isEmpty() && entry.get(EntryField.SIZE, stored.size()) == stored.size()
+                && isRewritten(entry, stored)) {
             entry.content = (entry.content == null ? Content.none(0) : entry.content).withChecksum("");
         }
     }
@@ -221,15 +229,20 @@ final class FileWrites implements Runnable {
                 // A checksum alone changes no bytes. A new mtime would look like a rewrite to the next import.
                 entry.set(EntryField.MTIME, stored.mtimeNs());
             }
+            boolean givesChecksum = entry.content != null && !entry.content.checksum().isEmpty();
             context.source().adjustContent(entry, content);
             entry.keepPin(content);
-            dropOutdatedChecksum(entry, stored, content);
+            if (!givesChecksum) {
+                dropOutdatedChecksum(entry, stored, content);
+            }
         }
         // Another size would clear the checksum.
         boolean writesContent = entry.content != null && stored.type() == FileType.FILE
                 && (size != stored.size() || (content != null && entry.differsFrom(content)));
         boolean differs = writesContent || EntryPlanner.differs(entry, stored);
         boolean isOtherFile = context.isOtherFile(entry, stored);
+        // Labels can pass to another inode. A checksum cannot, and so its digests must not.
+        List<Xattr> labels = content == null || content.checksum().isEmpty() ? xattrs : withoutDigests(xattrs);
         // If deleted names are pruned, each remaining name of the same file must show the change.
         boolean separates = differs && !(context.options().delete() && entry.isSameFileAs(stored));
         // If another file has the path, the other names of the stored inode still stand for its former file.
@@ -239,7 +252,7 @@ final class FileWrites implements Runnable {
                     && context.isBlocked(entry, match.stored)) {
                 return;
             }
-            replace(match, xattrs, isOtherFile);
+            replace(match, labels, isOtherFile);
         } else if (planner.writeXattrs(stored.inode(), entry, xattrs) || differs || isOtherFile
                 || context.hasOtherCtime(entry, stored)) {
             if (writesContent || size != stored.size()) {
@@ -251,7 +264,7 @@ final class FileWrites implements Runnable {
                 planner.clearContent(stored.inode(), size, entry);
             }
             if (isOtherFile) {
-                context.displace(entry.path, match.stored, xattrs, Displacement.INHERITED, stored.inode());
+                context.displace(entry.path, match.stored, labels, Displacement.INHERITED, stored.inode());
             }
             planner.setAttributes(stored, entry);
         } else {
@@ -300,7 +313,7 @@ final class FileWrites implements Runnable {
         boolean copiesLabels = (entry.type == null || entry.type == stored.type())
                 && (context.source().keepsLabels() || !entry.hasAllXattrs);
         if (copiesLabels) {
-            addLabels(entry, stored.inode());
+            addLabels(entry, stored);
         }
         context.shared().unlinked(stored);
         if (isOtherFile && !copiesLabels) {
@@ -322,11 +335,21 @@ final class FileWrites implements Runnable {
         }
     }
 
-    /** Adds the labels of a stored inode to an entry. */
-    private void addLabels(PathEntry entry, long inode) {
+    /** Adds the labels of a stored inode to an entry. The entry does not inherit a checksum, nor its digests. */
+    private void addLabels(PathEntry entry, Attributes stored) {
+        long inode = stored.inode();
+        List<Xattr> labels = context.labelsOfPath(entry,
+                context.readXattrs(List.of(inode)).getOrDefault(inode, List.of()));
+        boolean dropsDigests = stored.type() == FileType.FILE
+                && labels.stream().anyMatch(label -> UploadHeaders.isDigest(label.name()))
+                && contents.of(inode) instanceof Content content && !content.checksum().isEmpty();
         List<Xattr> all = new ArrayList<>(entry.xattrs);
-        all.addAll(context.labelsOfPath(entry, context.readXattrs(List.of(inode)).getOrDefault(inode, List.of())));
+        all.addAll(dropsDigests ? withoutDigests(labels) : labels);
         entry.xattrs = all;
+    }
+
+    private static List<Xattr> withoutDigests(List<Xattr> xattrs) {
+        return xattrs.stream().filter(xattr -> !UploadHeaders.isDigest(xattr.name())).toList();
     }
 
     /** Returns false if another name of the stored inode stands for a different file of the source. */

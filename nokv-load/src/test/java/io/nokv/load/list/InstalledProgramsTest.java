@@ -68,7 +68,7 @@ class InstalledProgramsTest {
         for (String flags : List.of("", "--tag", "-z", "-b")) {
             assertEquals(expected,
                     read("find . -type f -exec sha256sum " + flags + " {} +", "encoding", "bytes").stream()
-                            .map(entry -> entry.substring(0, entry.indexOf(" FILE user.sha256="))).toList());
+                            .map(entry -> entry.substring(0, entry.lastIndexOf(" FILE"))).toList());
         }
     }
 }

@@ -178,7 +178,7 @@ class ProgramOutputTest {
 
     @Test
     void checksums() {
-        String[] entries = {"/a b FILE user.sha256=" + SHA256, "/d/new\nline FILE user.sha256=" + SHA256};
+        String[] entries = {"/a b FILE", "/d/new\nline FILE"};
         assertEquals(List.of(SHA256, SHA256),
                 assertRead("sha256sum", SHA256 + " *a b\n\\" + SHA256 + "  ./d/new\\nline\n", entries).contents());
         assertRead("sha256sum", "SHA256 (a b) = " + SHA256 + "\n\\SHA256 (d/new\\nline) = " + SHA256 + "\n", entries);

@@ -60,7 +60,7 @@ public final class ContentPrimitive {
                 mtime, ctime,
                 b.createdNs(), b.target(), b.hasXattrs(), hasContent,
                 b.facts().after(content.size != b.size(), false, false), 0, b.creator());
-        return w.change().changesBytes() ? content.withoutStaleXattrs(b, after) : after;
+        return content.withoutStaleXattrs(b, after, w.change().changesBytes());
     }
 
     /** Returns a ctime that differs from that of the old content, even if the clock has not advanced. The S3 gateway derives ETags and events from that. */
@@ -84,16 +84,20 @@ public final class ContentPrimitive {
         }
         ContentPrimitive content = new ContentPrimitive(m, inode, before);
         content.truncate(after.size());
-        return content.withoutStaleXattrs(before, after.withContent(content.edit.finish(content.head)));
+        return content.withoutStaleXattrs(before, after.withContent(content.edit.finish(content.head)), true);
     }
 
     /** Removes the attributes with which an import or an upload described the old bytes. One that this transaction has set describes the new ones. */
-    private InodeBody withoutStaleXattrs(InodeBody before, InodeBody after) {
-        if (!before.hasXattrs() || keepsXattrs(stored.record(), head, size == before.size())) {
+    private InodeBody withoutStaleXattrs(InodeBody before, InodeBody after, boolean changesBytes) {
+        boolean keepsSize = size == before.size();
+        if (!before.hasXattrs() || (!dropsChecksum(stored.record(), head)
+                && (!changesBytes || keepsXattrs(stored.record(), head, keepsSize)))) {
             return after;
         }
         List<Xattr> xattrs = m.reads.storedXattrs(inode);
-        List<Xattr> valid = validXattrs(xattrs, stored.record(), head, size == before.size());
+        List<Xattr> valid = changesBytes
+                ? validXattrs(xattrs, stored.record(), head, keepsSize)
+                : withoutStaleDigests(xattrs, stored.record(), head, keepsSize);
         boolean hasXattrs = false;
         for (Xattr xattr : xattrs) {
             byte[] key = Keys.xattr(m.mount, inode, xattr.name());
@@ -110,14 +114,42 @@ public final class ContentPrimitive {
     /** Returns the attributes of a file that stay valid when its content changes from {@code old} to {@code next}. */
     public static List<Xattr> validXattrs(List<Xattr> xattrs, ContentRecord old, ContentRecord next,
             boolean keepsSize) {
+        List<Xattr> current = withoutStaleDigests(xattrs, old, next, keepsSize);
         if (keepsXattrs(old, next, keepsSize)) {
-            return xattrs;
+            return current;
         }
         boolean replacesUpload = !keepsChecksum(old, next) && (old.checksum().startsWith("etag:")
                 || xattrs.stream()
                         .anyMatch(xattr -> isStaleEtag(xattr, old, next) || UploadHeaders.isHeader(xattr.name())));
-        return xattrs.stream().filter(xattr -> !isStaleEtag(xattr, old, next)
+        return current.stream().filter(xattr -> !isStaleEtag(xattr, old, next)
                 && !(replacesUpload && UploadHeaders.describesBytes(xattr.name()))).toList();
+    }
+
+    /**
+     * Removes the digests that belong to a checksum which the file loses. A copy of the checksum always belongs to it.
+     * The other digests do if NoKV only indexes the file, because a list has brought them for the same state.
+     */
+    private static List<Xattr> withoutStaleDigests(List<Xattr> xattrs, ContentRecord old, ContentRecord next,
+            boolean keepsSize) {
+        if (!dropsChecksum(old, next)) {
+            return xattrs;
+        }
+        boolean isIndexed = old.kind() == Content.Kind.NONE || old.kind() == Content.Kind.LOCATION;
+        // A checksum of another length comes from another function, and may describe the same bytes.
+        boolean isOtherState = isIndexed
+                && (!keepsSize || next.checksum().isEmpty() || next.checksum().length() == old.checksum().length());
+        return xattrs.stream().filter(xattr -> {
+            // The ETag of a location identifies its object, whatever the checksum is.
+            boolean isDigest = UploadHeaders.isDigest(xattr.name())
+                    || (xattr.name().equals(ETAG) && next.kind() == Content.Kind.NONE && next.checksum().isEmpty());
+            String value = isDigest ? new String(xattr.value(), StandardCharsets.UTF_8) : "";
+            return !isDigest || (!value.isEmpty() && value.equals(next.checksum()))
+                    || !(isOtherState || value.equals(old.checksum()));
+        }).toList();
+    }
+
+    private static boolean dropsChecksum(ContentRecord old, ContentRecord next) {
+        return !old.checksum().isEmpty() && !old.checksum().equals(next.checksum());
     }
 
     private static boolean keepsXattrs(ContentRecord old, ContentRecord next, boolean keepsSize) {
