@@ -26,20 +26,24 @@ public final class PrefixSort {
 
     private final RowOrder.Key key;
     private final Comparator<Object[]> order;
-    private final Execution execution;
+    private final Runnable tick;
 
-    private PrefixSort(RowOrder order, Execution execution) {
-        this.key = order.keys().getFirst();
-        this.order = execution.cancellation().ticking(order);
-        this.execution = execution;
+    private PrefixSort(RowOrder.Key key, Comparator<Object[]> order, Runnable tick) {
+        this.key = key;
+        this.order = order;
+        this.tick = tick;
     }
 
     public static List<Object[]> sorted(List<Object[]> rows, RowOrder order, Execution execution) {
-        if (order.keys().isEmpty()) {
-            return rows;
-        }
+        return order.keys().isEmpty()
+                ? rows
+                : sorted(rows, order.keys().getFirst(), execution.cancellation().ticking(order), execution::tick);
+    }
+
+    /** Sorts rows by a comparator whose first key is {@code key}. */
+    static List<Object[]> sorted(List<Object[]> rows, RowOrder.Key key, Comparator<Object[]> order, Runnable tick) {
         Object[][] all = rows.toArray(new Object[0][]);
-        new PrefixSort(order, execution).sort(all, 0, all.length, MAX_LEVELS);
+        new PrefixSort(key, order, tick).sort(all, 0, all.length, MAX_LEVELS);
         return Arrays.asList(all);
     }
 
@@ -59,7 +63,7 @@ public final class PrefixSort {
             while (end < ranks.length && ranks[end] >>> Integer.SIZE == ranks[start] >>> Integer.SIZE) {
                 end++;
             }
-            execution.tick();
+            tick.run();
             if (end - start > 1) {
                 sort(rows, from + start, from + end, end - start == ranks.length ? 0 : levels - 1);
             }
@@ -81,7 +85,7 @@ public final class PrefixSort {
         long min = Long.MAX_VALUE;
         long max = Long.MIN_VALUE;
         for (Object[] row : rows) {
-            execution.tick();
+            tick.run();
             Object value = row[key.field()];
             // A backslash may begin the escape of any byte.
             if (value instanceof String text && text.indexOf('\\') < 0) {
@@ -128,7 +132,7 @@ public final class PrefixSort {
     private long[] ranks(List<Object[]> rows, ToLongFunction<Object> prefixOf) {
         long[] ranks = new long[rows.size()];
         for (int i = 0; i < ranks.length; i++) {
-            execution.tick();
+            tick.run();
             Object value = rows.get(i)[key.field()];
             long prefix = value == null
                     ? key.nullsFirst() ? 0 : MAX_PREFIX
@@ -150,7 +154,7 @@ public final class PrefixSort {
                 starts[digit] += starts[digit - 1];
             }
             for (long rank : source) {
-                execution.tick();
+                tick.run();
                 target[starts[(int) (rank >>> shift) & DIGIT_MASK]++] = rank;
             }
             long[] sorted = target;
