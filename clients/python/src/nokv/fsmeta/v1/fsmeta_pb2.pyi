@@ -2856,24 +2856,46 @@ class ReadPatchResponse(_message.Message):
     def __init__(self, attempt: _Optional[int] = ..., batches: _Optional[int] = ..., commit_version: _Optional[int] = ..., edits: _Optional[_Iterable[_Union[PatchStep, _Mapping]]] = ...) -> None: ...
 
 class RecordScanRequest(_message.Message):
-    __slots__ = ["begin", "directory", "drop", "finish", "keep", "mount", "release", "settle_grants", "suspend_grants"]
+    __slots__ = ["begin", "compare", "directory", "drop", "finish", "keep", "mount", "release", "settle_grants", "suspend_grants"]
     class Begin(_message.Message):
-        __slots__ = ["address", "deletes", "dry_run", "exclusions", "kind", "mirrors", "top"]
+        __slots__ = ["address", "alias", "deletes", "dry_run", "exclusions", "instance", "kind", "mirrors", "replaces", "stands_alone", "top"]
         ADDRESS_FIELD_NUMBER: _ClassVar[int]
+        ALIAS_FIELD_NUMBER: _ClassVar[int]
         DELETES_FIELD_NUMBER: _ClassVar[int]
         DRY_RUN_FIELD_NUMBER: _ClassVar[int]
         EXCLUSIONS_FIELD_NUMBER: _ClassVar[int]
+        INSTANCE_FIELD_NUMBER: _ClassVar[int]
         KIND_FIELD_NUMBER: _ClassVar[int]
         MIRRORS_FIELD_NUMBER: _ClassVar[int]
+        REPLACES_FIELD_NUMBER: _ClassVar[int]
+        STANDS_ALONE_FIELD_NUMBER: _ClassVar[int]
         TOP_FIELD_NUMBER: _ClassVar[int]
         address: str
+        alias: str
         deletes: bool
         dry_run: bool
         exclusions: RecordScanRequest.Exclusions
+        instance: str
         kind: ImportInfo.Kind
         mirrors: bool
+        replaces: bool
+        stands_alone: bool
         top: FindIdentitiesRequest.Identity
-        def __init__(self, address: _Optional[str] = ..., kind: _Optional[_Union[ImportInfo.Kind, str]] = ..., top: _Optional[_Union[FindIdentitiesRequest.Identity, _Mapping]] = ..., deletes: bool = ..., mirrors: bool = ..., dry_run: bool = ..., exclusions: _Optional[_Union[RecordScanRequest.Exclusions, _Mapping]] = ...) -> None: ...
+        def __init__(self, address: _Optional[str] = ..., kind: _Optional[_Union[ImportInfo.Kind, str]] = ..., top: _Optional[_Union[FindIdentitiesRequest.Identity, _Mapping]] = ..., deletes: bool = ..., mirrors: bool = ..., dry_run: bool = ..., exclusions: _Optional[_Union[RecordScanRequest.Exclusions, _Mapping]] = ..., alias: _Optional[str] = ..., instance: _Optional[str] = ..., replaces: bool = ..., stands_alone: bool = ...) -> None: ...
+    class Compare(_message.Message):
+        __slots__ = ["directories"]
+        class Directory(_message.Message):
+            __slots__ = ["digest", "entries", "inode"]
+            DIGEST_FIELD_NUMBER: _ClassVar[int]
+            ENTRIES_FIELD_NUMBER: _ClassVar[int]
+            INODE_FIELD_NUMBER: _ClassVar[int]
+            digest: int
+            entries: int
+            inode: int
+            def __init__(self, inode: _Optional[int] = ..., entries: _Optional[int] = ..., digest: _Optional[int] = ...) -> None: ...
+        DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
+        directories: _containers.RepeatedCompositeFieldContainer[RecordScanRequest.Compare.Directory]
+        def __init__(self, directories: _Optional[_Iterable[_Union[RecordScanRequest.Compare.Directory, _Mapping]]] = ...) -> None: ...
     class Exclusions(_message.Message):
         __slots__ = ["one_file_system", "rules"]
         class Rule(_message.Message):
@@ -2930,6 +2952,7 @@ class RecordScanRequest(_message.Message):
         __slots__ = []
         def __init__(self) -> None: ...
     BEGIN_FIELD_NUMBER: _ClassVar[int]
+    COMPARE_FIELD_NUMBER: _ClassVar[int]
     DIRECTORY_FIELD_NUMBER: _ClassVar[int]
     DROP_FIELD_NUMBER: _ClassVar[int]
     FINISH_FIELD_NUMBER: _ClassVar[int]
@@ -2939,6 +2962,7 @@ class RecordScanRequest(_message.Message):
     SETTLE_GRANTS_FIELD_NUMBER: _ClassVar[int]
     SUSPEND_GRANTS_FIELD_NUMBER: _ClassVar[int]
     begin: RecordScanRequest.Begin
+    compare: RecordScanRequest.Compare
     directory: int
     drop: int
     finish: RecordScanRequest.Finish
@@ -2947,10 +2971,10 @@ class RecordScanRequest(_message.Message):
     release: RecordScanRequest.Release
     settle_grants: RecordScanRequest.SettleGrants
     suspend_grants: int
-    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., begin: _Optional[_Union[RecordScanRequest.Begin, _Mapping]] = ..., finish: _Optional[_Union[RecordScanRequest.Finish, _Mapping]] = ..., keep: _Optional[_Union[RecordScanRequest.Keep, _Mapping]] = ..., release: _Optional[_Union[RecordScanRequest.Release, _Mapping]] = ..., suspend_grants: _Optional[int] = ..., settle_grants: _Optional[_Union[RecordScanRequest.SettleGrants, _Mapping]] = ..., drop: _Optional[int] = ...) -> None: ...
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., begin: _Optional[_Union[RecordScanRequest.Begin, _Mapping]] = ..., finish: _Optional[_Union[RecordScanRequest.Finish, _Mapping]] = ..., keep: _Optional[_Union[RecordScanRequest.Keep, _Mapping]] = ..., release: _Optional[_Union[RecordScanRequest.Release, _Mapping]] = ..., suspend_grants: _Optional[int] = ..., settle_grants: _Optional[_Union[RecordScanRequest.SettleGrants, _Mapping]] = ..., drop: _Optional[int] = ..., compare: _Optional[_Union[RecordScanRequest.Compare, _Mapping]] = ...) -> None: ...
 
 class RecordScanResponse(_message.Message):
-    __slots__ = ["awaited", "kept", "resumed", "sources", "suspended"]
+    __slots__ = ["awaited", "kept", "resumed", "sources", "suspended", "unchanged"]
     class Awaited(_message.Message):
         __slots__ = ["identity", "reused_entry"]
         IDENTITY_FIELD_NUMBER: _ClassVar[int]
@@ -2968,29 +2992,37 @@ class RecordScanResponse(_message.Message):
         path: str
         def __init__(self, directory: _Optional[int] = ..., path: _Optional[str] = ..., exclusions: _Optional[_Union[RecordScanRequest.Exclusions, _Mapping]] = ...) -> None: ...
     class Sources(_message.Message):
-        __slots__ = ["enclosing", "joint", "last", "own", "separate"]
+        __slots__ = ["enclosing", "has_accumulated", "has_new_exclusions", "is_merged", "joint", "last", "own", "separate"]
         ENCLOSING_FIELD_NUMBER: _ClassVar[int]
+        HAS_ACCUMULATED_FIELD_NUMBER: _ClassVar[int]
+        HAS_NEW_EXCLUSIONS_FIELD_NUMBER: _ClassVar[int]
+        IS_MERGED_FIELD_NUMBER: _ClassVar[int]
         JOINT_FIELD_NUMBER: _ClassVar[int]
         LAST_FIELD_NUMBER: _ClassVar[int]
         OWN_FIELD_NUMBER: _ClassVar[int]
         SEPARATE_FIELD_NUMBER: _ClassVar[int]
         enclosing: RecordScanResponse.Enclosing
+        has_accumulated: bool
+        has_new_exclusions: bool
+        is_merged: bool
         joint: _containers.RepeatedScalarFieldContainer[int]
         last: int
         own: int
         separate: _containers.RepeatedScalarFieldContainer[int]
-        def __init__(self, own: _Optional[int] = ..., last: _Optional[int] = ..., separate: _Optional[_Iterable[int]] = ..., joint: _Optional[_Iterable[int]] = ..., enclosing: _Optional[_Union[RecordScanResponse.Enclosing, _Mapping]] = ...) -> None: ...
+        def __init__(self, own: _Optional[int] = ..., last: _Optional[int] = ..., separate: _Optional[_Iterable[int]] = ..., joint: _Optional[_Iterable[int]] = ..., enclosing: _Optional[_Union[RecordScanResponse.Enclosing, _Mapping]] = ..., has_accumulated: bool = ..., has_new_exclusions: bool = ..., is_merged: bool = ...) -> None: ...
     AWAITED_FIELD_NUMBER: _ClassVar[int]
     KEPT_FIELD_NUMBER: _ClassVar[int]
     RESUMED_FIELD_NUMBER: _ClassVar[int]
     SOURCES_FIELD_NUMBER: _ClassVar[int]
     SUSPENDED_FIELD_NUMBER: _ClassVar[int]
+    UNCHANGED_FIELD_NUMBER: _ClassVar[int]
     awaited: _containers.RepeatedCompositeFieldContainer[RecordScanResponse.Awaited]
     kept: _containers.RepeatedCompositeFieldContainer[KeptAttributesInfo.Id]
     resumed: _containers.RepeatedScalarFieldContainer[str]
     sources: RecordScanResponse.Sources
     suspended: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, sources: _Optional[_Union[RecordScanResponse.Sources, _Mapping]] = ..., awaited: _Optional[_Iterable[_Union[RecordScanResponse.Awaited, _Mapping]]] = ..., kept: _Optional[_Iterable[_Union[KeptAttributesInfo.Id, _Mapping]]] = ..., suspended: _Optional[_Iterable[str]] = ..., resumed: _Optional[_Iterable[str]] = ...) -> None: ...
+    unchanged: _containers.RepeatedScalarFieldContainer[int]
+    def __init__(self, sources: _Optional[_Union[RecordScanResponse.Sources, _Mapping]] = ..., awaited: _Optional[_Iterable[_Union[RecordScanResponse.Awaited, _Mapping]]] = ..., kept: _Optional[_Iterable[_Union[KeptAttributesInfo.Id, _Mapping]]] = ..., suspended: _Optional[_Iterable[str]] = ..., resumed: _Optional[_Iterable[str]] = ..., unchanged: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class RegisterMountRequest(_message.Message):
     __slots__ = ["name"]

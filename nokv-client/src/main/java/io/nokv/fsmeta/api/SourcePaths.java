@@ -42,7 +42,11 @@ public final class SourcePaths {
     }
 
     /** @param source the source that has shown the inode under this name, or 0 */
-    private record Name(long inode, long source) {}
+    private record Name(long inode, long source, boolean isLinked) {
+        static Name of(Attributes entry) {
+            return new Name(entry.inode(), sourceOf(entry), entry.facts().linkCount() > 1);
+        }
+    }
 
     /** The cached state of the directory at one path. */
     private static final class Directory {
@@ -125,7 +129,13 @@ public final class SourcePaths {
             name = names.get(path);
         }
         directory.used = Math.min(directory.used + 1, MAX_READ_AHEAD);
-        long source = name != null && name.inode == inode ? name.source : sourceOf(view.getAttr(mount, inode));
+        name = name != null && name.inode == inode ? name : Name.of(view.getAttr(mount, inode));
+        long source = name.source;
+        if (name.isLinked && source != 0) {
+            // A file can have names in several sources, and records only one of them.
+            SourceFacts above = (parent.isEmpty() ? view.getAttr(mount, Namespace.ROOT_INODE) : attributes(parent)).facts();
+            source = above.isShared() ? source : above.source();
+        }
         return directory.prefixes.computeIfAbsent(source, key -> Optional.ofNullable(confirmedPrefix(parent, key)))
                 .orElse(null);
     }
@@ -147,7 +157,7 @@ public final class SourcePaths {
         directory.used = 0;
         try (Rows<Entry> entries = view.scanEntries(mount, new EntryRange(inode, first, inode + 1, null), true)) {
             for (Entry entry = entries.next(); entry != null; entry = --wanted > 0 ? entries.next() : null) {
-                names.put(path + "/" + entry.name().escaped(), new Name(entry.inode(), sourceOf(entry.attributes())));
+                names.put(path + "/" + entry.name().escaped(), Name.of(entry.attributes()));
             }
         }
     }

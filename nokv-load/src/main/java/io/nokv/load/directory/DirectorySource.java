@@ -85,7 +85,7 @@ final class DirectorySource implements TreeSource {
         tally.bytes(status.size());
         tally.fileSystem(FileSystems.accessTimes(entries.localPath(path)));
         tally.at(entries.localPath(path));
-        try (TreeScan scan = new TreeScan(options, entries, posix, threads, status.device())) {
+        try (TreeScan scan = new TreeScan(options, entries, posix, threads, entry, status.device())) {
             try (Posix.Directory top = posix.openDirectory(entries.localPath(path), true)) {
                 top.requireSame(status);
             }
@@ -126,6 +126,10 @@ final class DirectorySource implements TreeSource {
             case TreeScan.Found found -> {
                 clamped.check(found.entry());
                 write(found, writer, firstNames, outsideNames);
+            }
+            case TreeScan.Settled file -> {
+                tally.entry(file.status(), false);
+                writer.acceptLater(file.path(), () -> entries.ofSettled(file.path(), file.status(), file.target()));
             }
             case TreeScan.Skipped skipped -> skip(skipped, writer);
         }
@@ -218,11 +222,6 @@ final class DirectorySource implements TreeSource {
     @Override
     public void adjustContent(PathEntry entry, Content stored) {
         entries.adjustContent(entry, stored);
-    }
-
-    @Override
-    public boolean pinsMtimes() {
-        return true;
     }
 
     @Override

@@ -67,10 +67,14 @@ public record ImportOptions(byte[] source, String mount, byte[] target, boolean 
 
     /** Returns whether any rule {@linkplain Exclusion#matches matches} an entry. */
     boolean excludes(byte[] path, @Nullable FileStatus directory) {
-        String text = BytePaths.of(path);
+        String text = null;
         for (Exclusion rule : excluded) {
-            if (rule.matches(text, directory)) {
-                return true;
+            // An identity matches only a directory, and most scans have no other rule.
+            if (directory != null || !(rule instanceof FileId)) {
+                text = text == null ? BytePaths.of(path) : text;
+                if (rule.matches(text, directory)) {
+                    return true;
+                }
             }
         }
         return false;

@@ -1,9 +1,12 @@
 package io.nokv.load.directory;
 
+import static java.util.Objects.requireNonNull;
+
 import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.EntryDigest;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceLimits;
@@ -37,8 +40,12 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures, 
     private static final String UNREADABLE_ACL = "only the owner gets access, because the ACL cannot be read: ";
     private static final XattrName CEPH_RECURSIVE_BYTES = XattrName.of("ceph.dir.rbytes");
 
-    /** The rule that files with an earlier ctime are probably stored already, so that {@code threads} read their ACLs and handles only on demand. */
-    record Postponement(long beforeNs, ScanThreads threads) {}
+    /**
+     * The rule that files with an earlier ctime are probably stored already, so that {@code threads} read their ACLs and handles only on demand.
+     *
+     * @param source the number of the source for the digests of directories, or 0 for no digests
+     */
+    record Postponement(long beforeNs, ScanThreads threads, long source) {}
 
     LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures) {
         this(options, failures, null);
@@ -46,15 +53,64 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures, 
 
     /** Reads a name that no rule excludes by its path alone. Returns null for an excluded directory. */
     PathReader.@Nullable Found read(Posix.Directory parent, byte[] path, byte[] name, long parentDevice) {
-        FileStatus status = parent.status(name, !options.oneFileSystem());
+        return read(parent, path, name, parentDevice, status(parent, name));
+    }
+
+    FileStatus status(Posix.Directory parent, byte[] name) {
+        return parent.status(name, !options.oneFileSystem());
+    }
+
+    /** Returns whether directories get digests. Those cover neither extended attributes nor locations. */
+    boolean hasDigests() {
+        return postponement != null && postponement.source != 0 && !options.xattrs() && !options.locations();
+    }
+
+    /** Returns whether the status of a file shows every change since the last scan, so that a digest can stand for the file. */
+    boolean isSettled(FileStatus file) {
+        return hasDigests() && file.type() != FileType.DIRECTORY && file.linkCount() == 1
+                && file.ctimeNs() < requireNonNull(postponement).beforeNs && file.size() <= Tally.ORDINARY_BYTES;
+    }
+
+    /** Returns the {@link EntryDigest} of a settled file. */
+    long digest(byte[] name, FileStatus file) {
+        return EntryDigest.ofFile(name, file.type(), file.mode(), file.uid(), file.gid(), file.size(), file.rdev(),
+                file.atimeNs(), file.mtimeNs(), file.ctimeNs(),
+                new SourceFacts(allocatedBytes(file), OwnerNames.USERS.of(file.uid()), OwnerNames.GROUPS.of(file.gid()),
+                        file.inode(), file.birthNs(), false, file.ctimeNs(),
+                        SourceFacts.ScanState.READ, 0, false, requireNonNull(postponement).source, false));
+    }
+
+    private static long allocatedBytes(FileStatus file) {
+        return file.allocatedBytes() >= 0 && file.allocatedBytes() <= SourceFacts.MAX_ALLOCATED_BYTES
+                ? file.allocatedBytes()
+                : SourceFacts.UNKNOWN;
+    }
+
+    /** Returns the entry of a settled file. It does not access the source. */
+    PathEntry ofSettled(byte[] path, FileStatus file, byte @Nullable [] target) {
+        PathEntry entry = ofStatus(path, file);
+        entry.target = target;
+        if (target == null) {
+            postpone(entry, file, file.device());
+        }
+        return entry;
+    }
+
+    private void postpone(PathEntry entry, FileStatus status, long parentDevice) {
+        ScanThreads threads = requireNonNull(postponement).threads;
+        entry.postponedReads = () -> threads.submit(posix -> readPostponed(posix, entry, status, parentDevice));
+    }
+
+    /** Works like the method above, for a name whose status is known. */
+    PathReader.@Nullable Found read(Posix.Directory parent, byte[] path, byte[] name, long parentDevice,
+            FileStatus status) {
         if (status.type() == FileType.DIRECTORY && options.excludes(path, status)) {
             return null;
         }
         PathEntry entry = withoutAcl(path, status, parent, name, parentDevice);
         if (postponement != null && status.ctimeNs() < postponement.beforeNs && !options.xattrs()
                 && (entry.isDirectory() || (status.type() != FileType.SYMLINK && status.linkCount() == 1))) {
-            ScanThreads threads = postponement.threads;
-            entry.postponedReads = () -> threads.submit(posix -> readPostponed(posix, entry, status, parentDevice));
+            postpone(entry, status, parentDevice);
         } else {
             readAclAndHandle(entry, status, parent, name, parentDevice);
         }
@@ -105,13 +161,11 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures, 
         return entry;
     }
 
-    private PathEntry withoutAcl(byte[] path, FileStatus status, Posix.Directory directory, byte[] name,
-            long parentDevice) {
+    private static PathEntry ofStatus(byte[] path, FileStatus status) {
         PathEntry entry = new PathEntry();
         entry.path = path;
         entry.type = status.type();
-        entry.target = status.type() == FileType.SYMLINK ? directory.readLink(name) : null;
-        entry.set(EntryField.SIZE, ownSize(status, wanted -> directory.findXattr(name, wanted) != null));
+        entry.set(EntryField.SIZE, status.size());
         entry.set(EntryField.MODE, status.mode());
         entry.set(EntryField.UID, Integer.toUnsignedLong(status.uid()));
         entry.set(EntryField.GID, Integer.toUnsignedLong(status.gid()));
@@ -125,12 +179,20 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures, 
         entry.set(EntryField.SOURCE_INODE, status.inode());
         entry.set(EntryField.SOURCE_BIRTH, status.birthNs());
         entry.set(EntryField.SOURCE_CTIME, status.ctimeNs());
-        if (status.allocatedBytes() >= 0 && status.allocatedBytes() <= SourceFacts.MAX_ALLOCATED_BYTES) {
+        if (allocatedBytes(status) != SourceFacts.UNKNOWN) {
             entry.set(EntryField.ALLOCATED_BYTES, status.allocatedBytes());
         }
         entry.ownerName = OwnerNames.USERS.of(status.uid());
         entry.groupName = OwnerNames.GROUPS.of(status.gid());
+        return entry;
+    }
+
+    private PathEntry withoutAcl(byte[] path, FileStatus status, Posix.Directory directory, byte[] name,
+            long parentDevice) {
+        PathEntry entry = ofStatus(path, status);
+        entry.target = status.type() == FileType.SYMLINK ? directory.readLink(name) : null;
         if (entry.isDirectory()) {
+            entry.set(EntryField.SIZE, ownSize(status, wanted -> directory.findXattr(name, wanted) != null));
             entry.set(EntryField.MOUNT_POINT, status.isMountPoint(parentDevice) ? 1 : 0);
         }
         if (options.xattrs()) {

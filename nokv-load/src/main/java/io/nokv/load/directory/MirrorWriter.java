@@ -345,11 +345,6 @@ final class MirrorWriter implements TreeSource {
         entries.adjustContent(entry, stored);
     }
 
-    @Override
-    public boolean pinsMtimes() {
-        return true;
-    }
-
     /** A directory goes in one step, so a large one does not delay other changes. */
     @Override
     public Deletion deletion() {

@@ -1,11 +1,16 @@
 package io.nokv.load.directory;
 
+import static java.util.Objects.requireNonNull;
+
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.codec.Bytes;
 import io.nokv.base.spill.SpillMap;
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.Import;
+import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.ScanStatus;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.load.posix.FileStatus;
@@ -13,6 +18,8 @@ import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.FileIdentity;
+import io.nokv.load.tree.PathEntry;
+import io.nokv.load.tree.ScanRecord;
 import io.nokv.load.tree.TreeEdits;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,35 +27,39 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The search for the stored names that the hard-linked files of a subdirectory have elsewhere in its source. An import has no identity map, so the search
- * reads the source's stored entries. It does so at most once, and only if a file with a new name also has a name outside the subdirectory. Not thread-safe.
+ * The search for the stored names that hard-linked files have outside the target: in the enclosing source, and in the other sources of this host. An import has
+ * no identity map, so the search reads their stored entries. It does so at most once, and only if a file whose names have changed also has a name outside the
+ * source. Not thread-safe.
  */
 final class OutsideNames implements AutoCloseable {
     /** The limit on the stored names of one file that are checked in the source. One that still exists is enough. */
     private static final int MAX_NAMES = 64;
 
-    private final ScanStatus.Enclosing source;
+    /** The real paths of the other targets, by their inodes. Null until the first changed name needs them. */
+    private @Nullable Map<Long, byte[]> targets;
+    private final String host;
     private final TreeEdits edits;
     private final LocalEntries entries;
     private final Posix posix;
     private final ScanThreads threads;
     private final TemporarySpace scratch;
-    /** The stored paths by inode number and birth time, relative to the subdirectory. */
+    /** The stored names by inode number and birth time, in the form of {@link PathEntry#linkTo}. */
     private final SpillMap storedNames;
     private final Set<Long> devices = new HashSet<>();
     /** The files that have names outside the subdirectory. Null until the first new name needs them. */
     private @Nullable FirstNames incomplete;
     private boolean isSearched;
 
-    OutsideNames(ScanStatus.Enclosing source, TreeEdits edits, ImportOptions options, Posix posix, ScanThreads threads,
+    OutsideNames(String host, TreeEdits edits, ImportOptions options, Posix posix, ScanThreads threads,
             TemporarySpace scratch) {
-        this.source = source;
+        this.host = host;
         this.edits = edits;
         // The import itself reports the attributes that cannot be read.
-        this.entries = new LocalEntries(options, (_, _) -> {}, new LocalEntries.Postponement(Long.MAX_VALUE, threads));
+        this.entries = new LocalEntries(options, (_, _) -> {}, new LocalEntries.Postponement(Long.MAX_VALUE, threads, 0));
         this.posix = posix;
         this.threads = threads;
         this.scratch = scratch;
@@ -60,7 +71,7 @@ final class OutsideNames implements AutoCloseable {
                 && found.status().linkCount() > 1;
     }
 
-    /** Returns a stored name outside the subdirectory for each hard link among the items that has no entry yet. The values start with "../". */
+    /** Returns a stored name outside the target for each hard link among the items whose entry is missing or has another link count. */
     Map<String, String> find(List<TreeScan.Item> items) {
         Map<String, FileStatus> linked = new HashMap<>();
         items.stream().filter(OutsideNames::isLinked).map(TreeScan.Found.class::cast)
@@ -69,7 +80,8 @@ final class OutsideNames implements AutoCloseable {
         Map<String, String> names = new HashMap<>();
         linked.forEach((path, file) -> {
             Entry entry = stored.get(path);
-            if ((entry == null || !FileIdentity.isSame(entry.attributes(), file))
+            if ((entry == null || !FileIdentity.isSame(entry.attributes(), file)
+                    || entry.attributes().totalLinkCount() < file.linkCount()) && !targets().isEmpty()
                     && incomplete().has(ImportOptions.FileId.of(file))) {
                 searchOnce();
                 namesOf(key(file.inode(), file.birthNs())).stream().filter(name -> isNameOf(name, file)).findFirst()
@@ -79,11 +91,29 @@ final class OutsideNames implements AutoCloseable {
         return names;
     }
 
-    /** Counts the names in the subdirectory, which costs less than a search of the whole source. */
+    private Map<Long, byte[]> targets() {
+        if (targets == null) {
+            targets = new TreeMap<>();
+            ScanRecord scan = edits.scan();
+            ScanStatus.Enclosing enclosing = scan.enclosing();
+            if (enclosing != null && enclosing.directory() != 0) {
+                targets.put(enclosing.directory(), entries.localPath(BytePaths.bytes(enclosing.relativeTop())));
+            }
+            for (Import neighbor : scan.isRecorded() && edits.canScan() ? scan.neighbors() : List.<Import>of()) {
+                String path = neighbor.realPath();
+                if (path != null && neighbor.host().equals(host) && scan.isApartFrom(neighbor) && scan.mayChange(neighbor)) {
+                    targets.put(neighbor.directory(), NameEscapes.unescape(path + "/"));
+                }
+            }
+        }
+        return targets;
+    }
+
+    /** Counts the names in the source, which costs less than a search of the other ones. */
     private FirstNames incomplete() {
         if (incomplete == null) {
             incomplete = new FirstNames(scratch);
-            try (TreeScan scan = new TreeScan(entries.options(), entries, posix, threads,
+            try (TreeScan scan = new TreeScan(entries.options(), entries, posix, threads, new PathEntry(),
                     posix.status(entries.options().source(), true).device())) {
                 for (TreeScan.Item item = scan.next(); item != null; item = scan.next()) {
                     if (item instanceof TreeScan.Found found && isLinked(found)) {
@@ -101,15 +131,15 @@ final class OutsideNames implements AutoCloseable {
             return;
         }
         isSearched = true;
-        long subdirectory = edits.directory(Map.of(), "");
-        edits.walk(source.directory(), (path, entry) -> {
+        long own = edits.directory(Map.of(), "");
+        targets().keySet().forEach(target -> edits.walk(target, (path, entry) -> {
             SourceFacts facts = entry.attributes().facts();
-            if (!entry.attributes().isDirectory() && edits.scan().isOwn(facts) && devices.stream().anyMatch(
+            if (!entry.attributes().isDirectory() && facts.source() != 0 && devices.stream().anyMatch(
                     device -> incomplete().has(new ImportOptions.FileId(device, facts.inode(), facts.birthNs())))) {
-                add(key(facts.inode(), facts.birthNs()), source.relativeTop() + path);
+                add(key(facts.inode(), facts.birthNs()), "/" + target + "/" + path);
             }
-            return entry.inode() != subdirectory;
-        });
+            return entry.inode() != own && !targets().containsKey(entry.inode());
+        }));
     }
 
     private static byte[] key(long inode, long birthNs) {
@@ -139,8 +169,10 @@ final class OutsideNames implements AutoCloseable {
 
     /** Confirms a stored name in the source, because an entry has no device number, and may be stale. */
     private boolean isNameOf(String path, FileStatus file) {
+        int slash = path.indexOf('/', 1);
+        byte[] top = requireNonNull(targets().get(Long.parseLong(path.substring(1, slash))));
         try {
-            return ImportOptions.FileId.of(posix.status(entries.localPath(BytePaths.bytes(path)), false))
+            return ImportOptions.FileId.of(posix.status(Bytes.concat(top, BytePaths.bytes(path.substring(slash + 1))), false))
                     .equals(ImportOptions.FileId.of(file));
         } catch (PosixException e) {
             if (!e.vanished() && !e.isDenied()) {

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The counts and warnings of an import's source. Entries are counted by the reading thread, and failures by any thread. */
 final class Tally {
-    private static final long ORDINARY_BYTES = 1L << 56;
+    static final long ORDINARY_BYTES = 1L << 56;
 
     private final AtomicLong entries = new AtomicLong();
     private volatile byte[] directory = new byte[0];

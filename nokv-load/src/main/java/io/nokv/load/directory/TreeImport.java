@@ -205,12 +205,12 @@ public final class TreeImport {
             DirectorySource source = new DirectorySource(namespace, reading, tally, posix, lastScanMillis == 0
                     ? null
                     : new LocalEntries.Postponement(TimeUnit.MILLISECONDS.toNanos(lastScanMillis - CTIME_TICK_MILLIS),
-                            threads));
+                                    threads, target.scan().number()));
             TreeEdits edits = new TreeEdits(namespace, target, writing, source, counters);
             try (ImportedMoves moves = new ImportedMoves(edits, reading, tally, opener);
-                    OutsideNames outside = enclosing == null || enclosing.directory() == 0
+                    OutsideNames outside = enclosing == null && target.scan().neighbors().isEmpty()
                             ? null
-                            : new OutsideNames(enclosing, edits, reading, posix, threads, scratch);
+                            : new OutsideNames(host, edits, reading, posix, threads, scratch);
                     MovedLabels labels = keepsLabels
                             ? MovedLabels.ofComparison(edits, namespace.readVersion(), scratch, new HashSet<>(), null)
                             : new MovedLabels(edits, 0, scratch, new HashSet<>(), null)) {

@@ -1,5 +1,10 @@
 package io.nokv.load.directory;
 
+import static java.util.Objects.requireNonNull;
+
+import io.nokv.base.codec.Bytes;
+import io.nokv.fsmeta.api.EntryDigest;
+import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.posix.FileStatus;
@@ -25,6 +30,9 @@ final class TreeScan implements AutoCloseable {
     /** The names of a larger directory are listed by the consumer, so that only one such list is being built at a time. */
     static final long MAX_NAME_BYTES_AHEAD = 1 << 20;
     private static final int ITEM_BYTES = 500;
+    private static final int SETTLED_BYTES = 200;
+    /** The digest of a directory needs all its entries in memory, so a larger directory has none. */
+    private static final int MAX_DIGEST_NAMES = 1 << 17;
 
     /** A name of a directory, and what became of it. */
     sealed interface Item {}
@@ -32,6 +40,10 @@ final class TreeScan implements AutoCloseable {
     /** An entry. For a directory, {@code isEntered} says whether its entries follow, and {@code failure} why they cannot. */
     record Found(FileStatus status, PathEntry entry, boolean isEntered,
             @Nullable PosixException failure) implements Item {}
+
+    /** A file whose entry is probably stored already. {@link LocalEntries#ofSettled} creates the entry if the digest of its directory differs. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    record Settled(byte[] path, FileStatus status, byte @Nullable [] target, long digest) implements Item {}
 
     /** A name whose status cannot be read, or an excluded one if there is no failure. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
@@ -54,9 +66,9 @@ final class TreeScan implements AutoCloseable {
         private Iterator<Scanned> items;
         private final Deque<ReadAhead<Part>.Read> rest;
 
-        Level(Part first) {
-            this.items = first.items.iterator();
-            this.rest = new ArrayDeque<>(first.rest == null ? List.of() : first.rest);
+        Level(List<Scanned> items, List<ReadAhead<Part>.Read> rest) {
+            this.items = items.iterator();
+            this.rest = new ArrayDeque<>(rest);
         }
     }
 
@@ -69,10 +81,12 @@ final class TreeScan implements AutoCloseable {
     /**
      * Lists the top directory.
      *
+     * @param entry the entry of the top directory, which receives its digest
      * @param device the device of the top directory
      * @throws PosixException if it cannot be listed
      */
-    TreeScan(ImportOptions options, LocalEntries entries, Posix own, ScanThreads threads, long device) {
+    TreeScan(ImportOptions options, LocalEntries entries, Posix own, ScanThreads threads, PathEntry entry,
+            long device) {
         this.options = options;
         this.entries = entries;
         this.own = own;
@@ -81,7 +95,41 @@ final class TreeScan implements AutoCloseable {
         if (top.failure != null) {
             throw top.failure;
         }
-        levels.push(new Level(top));
+        push(top, entry);
+    }
+
+    private boolean hasDigest(int names) {
+        return entries.hasDigests() && names <= MAX_DIGEST_NAMES;
+    }
+
+    /** Continues with the entries of a directory. If it can have a digest, they are all read first. */
+    private void push(Part first, PathEntry directory) {
+        List<ReadAhead<Part>.Read> rest = requireNonNull(first.rest);
+        if (!hasDigest(rest.size() * NAMES_PER_READ)) {
+            levels.push(new Level(first.items, rest));
+            return;
+        }
+        List<Scanned> items = new ArrayList<>(first.items);
+        rest.forEach(read -> items.addAll(reads.take(read, own).items));
+        levels.push(new Level(items, List.of()));
+        directory.digest = digestOf(items);
+    }
+
+    private static PathEntry.@Nullable Digest digestOf(List<Scanned> items) {
+        long count = 0;
+        long sum = 0;
+        for (Scanned each : items) {
+            if (each.item instanceof Settled file) {
+                sum += file.digest;
+                count++;
+            } else if (each.item instanceof Found found && found.entry.isDirectory()) {
+                sum += EntryDigest.ofDirectory(TreePaths.lastName(found.entry.path).bytes());
+                count++;
+            } else if (!(each.item instanceof Skipped skipped && skipped.failure == null)) {
+                return null;
+            }
+        }
+        return new PathEntry.Digest(count, sum);
     }
 
     /** Returns whether the top directory has no entries. Call it before {@link #next}. */
@@ -114,7 +162,7 @@ final class TreeScan implements AutoCloseable {
             first = list(own, directory, Long.MAX_VALUE);
         }
         if (first.failure == null) {
-            levels.push(new Level(first));
+            push(first, directory.entry);
             // A directory may be readable without being searchable.
             boolean isDenied = first.items.stream().anyMatch(each -> each.item instanceof Skipped skipped
                     && skipped.failure != null && skipped.failure.isDenied());
@@ -145,8 +193,12 @@ final class TreeScan implements AutoCloseable {
             long bytes = 0;
             for (int from = NAMES_PER_READ; from < names.size(); from += NAMES_PER_READ) {
                 List<byte[]> some = List.copyOf(names.subList(from, Math.min(names.size(), from + NAMES_PER_READ)));
+                // No name starts with a NUL, so the reads for a digest precede those of the subdirectories.
+                byte[] position = hasDigest((names.size() - 1) / NAMES_PER_READ * NAMES_PER_READ)
+                        ? Bytes.concat(new byte[1], some.getFirst())
+                        : some.getFirst();
                 rest.add(
-                        reads.new Read(TreePaths.join(path, some.getFirst()), false,
+                        reads.new Read(TreePaths.join(path, position), false,
                                 other -> read(other, path, some, ownDevice)));
                 bytes += path.length;
                 for (byte[] name : some) {
@@ -186,7 +238,7 @@ final class TreeScan implements AutoCloseable {
                 }
             }
             items.add(new Scanned(item, listing));
-            bytes += ITEM_BYTES + path.length;
+            bytes += (item instanceof Settled ? SETTLED_BYTES : ITEM_BYTES) + path.length;
         }
         if (!listings.isEmpty()) {
             reads.add(listings);
@@ -199,7 +251,12 @@ final class TreeScan implements AutoCloseable {
             return new Skipped(path, null);
         }
         try {
-            PathReader.Found found = entries.read(directory, path, name, parentDevice);
+            FileStatus status = entries.status(directory, name);
+            if (entries.isSettled(status)) {
+                return new Settled(path, status, status.type() == FileType.SYMLINK ? directory.readLink(name) : null,
+                        entries.digest(name, status));
+            }
+            PathReader.Found found = entries.read(directory, path, name, parentDevice, status);
             return found == null ? new Skipped(path, null) : new Found(found.status(), found.entry(), false, null);
         } catch (PosixException e) {
             return new Skipped(path, e);

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.NameEscapes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A directory of the source, and its counterpart in the namespace. The worker threads write only {@link #changed}, and the inode of a directory that they create. */
@@ -15,8 +16,13 @@ final class Directory {
      * A name in a directory.
      *
      * @param entry null for a name that is written elsewhere and must only be kept: a subdirectory or a hard link
+     * @param later creates the entry if the directory turns out to have changed; null if there is no such entry
      */
-    record Child(FileName name, @Nullable PathEntry entry) {}
+    record Child(FileName name, @Nullable PathEntry entry, @Nullable Supplier<PathEntry> later) {
+        Child(FileName name, @Nullable PathEntry entry) {
+            this(name, entry, null);
+        }
+    }
 
     /**
      * Consecutive names of a directory.
@@ -44,6 +50,8 @@ final class Directory {
     String blockedBy;
     /** Whether the directory or an ancestor {@linkplain TreeSource#isUnmounted is unmounted} or deferred, so that nothing is written below it. */
     boolean isSkipped;
+    /** Whether its digest has shown that its stored files and names equal those of the source. */
+    boolean isUnchanged;
     /** Whether the writer changed an entry of the directory, and with it the directory's times. */
     volatile boolean changed;
     /** The number of entries that the source has passed for it. */

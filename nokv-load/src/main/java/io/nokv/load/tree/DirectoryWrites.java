@@ -11,6 +11,7 @@ import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ScanStep;
 import io.nokv.fsmeta.api.Xattr;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,11 +50,13 @@ final class DirectoryWrites {
             level.forEach(
                     child -> byParent.computeIfAbsent(requireNonNull(child.parent), _ -> new ArrayList<>()).add(child));
             Iterator<List<@Nullable Entry>> found = context
-                    .concurrently(List.copyOf(byParent.entrySet()), group -> context.lookUp(group.getKey(),
+                    .concurrently(byParent.keySet().stream().anyMatch(parent -> parent.isUnchanged),
+                            List.copyOf(byParent.entrySet()), group -> context.lookUp(group.getKey(),
                             group.getValue().stream().map(child -> TreePaths.lastName(child.path)).toList()))
                     .iterator();
             byParent.forEach((parent, children) -> match(parent, children, found.next(), replaced));
             skipDeferredAndUnmounted(level);
+            compareDigests(level);
             if (!context.source().isSparse()) {
                 readAhead(level);
             }
@@ -70,6 +73,18 @@ final class DirectoryWrites {
             }
         }
         planner.batch.commit();
+    }
+
+    /** Marks the directories whose stored entries need not be read. */
+    void compareDigests(List<Directory> directories) {
+        List<ScanStep.Listing> listings = new ArrayList<>();
+        for (Directory each : directories) {
+            if (each.entry != null && each.entry.digest != null && each.stored != null) {
+                listings.add(new ScanStep.Listing(each.inode, each.entry.digest.entries(), each.entry.digest.sum()));
+            }
+        }
+        Set<Long> unchanged = Set.copyOf(context.scan().compare(listings));
+        directories.forEach(each -> each.isUnchanged = unchanged.contains(each.inode));
     }
 
     /** Leaves the target of a nested source to that source. */
@@ -123,7 +138,7 @@ final class DirectoryWrites {
     /** Lists many small directories with each call. It stops if they are much larger than in the source, where lookups cost less. */
     private void readAhead(List<Directory> level) {
         List<Directory> small = level.stream()
-                .filter(directory -> !directory.empty && directory.closed && directory.names <= MAX_READ_AHEAD_NAMES)
+                .filter(directory -> !directory.empty && !directory.isUnchanged && directory.closed && directory.names <= MAX_READ_AHEAD_NAMES)
                 .toList();
         long remaining = 2 * small.stream().mapToLong(directory -> directory.names + 1).sum();
         for (int done = 0; done < small.size() && remaining > 0;) {

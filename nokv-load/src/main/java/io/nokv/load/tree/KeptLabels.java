@@ -79,6 +79,11 @@ public final class KeptLabels {
         return Long.hashCode(31 * match + birthNs) & (FILTER_BITS - 1);
     }
 
+    /** Returns whether labels may wait for any file. */
+    boolean hasRows() {
+        return hasRows;
+    }
+
     /** Returns whether labels may wait for the file of an entry. */
     boolean mayHave(PathEntry entry) {
         if (!hasRows || entry.path.length == 0) {

@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNull;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
-import io.nokv.fsmeta.api.ScanStatus;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import java.util.ArrayList;
@@ -57,17 +56,13 @@ final class LinkWrites {
         planner.batch.commit();
     }
 
-    /** Looks up the first names. In an import of a subdirectory, a first name can lead through the top of the enclosing source. */
+    /** Looks up the first names, which can be in the targets of other sources. */
     private void findFirstNames(List<String> paths) {
-        found.putAll(context.findAll(top, paths.stream().filter(path -> !path.startsWith("../")).toList()));
-        ScanStatus.Enclosing source = context.scan().enclosing();
-        if (source != null) {
-            String prefix = source.relativeTop();
-            context.findAll(source.directory(),
-                    paths.stream().filter(path -> path.startsWith(prefix)).map(path -> path.substring(prefix.length()))
-                            .toList())
-                    .forEach((path, entry) -> found.put(prefix + path, entry));
-        }
+        paths.stream().collect(Collectors.groupingBy(path -> path.substring(0, path.startsWith("/") ? path.indexOf('/', 1) + 1 : 0)))
+                .forEach((prefix, group) -> context
+                        .findAll(prefix.isEmpty() ? top : Long.parseLong(prefix.substring(1, prefix.length() - 1)),
+                                group.stream().map(path -> path.substring(prefix.length())).toList())
+                        .forEach((path, entry) -> found.put(prefix + path, entry)));
     }
 
     private void write(Directory directory, FileName name, PathEntry entry, @Nullable Entry stored,

@@ -62,7 +62,7 @@ public final class PathEntry {
     boolean losesConfirmation;
     /** The content references and checksum, if the entry turns out to be a regular file. Its size does not count. */
     public @Nullable Content content;
-    /** The path of an earlier entry of which this one is a hard link, or null. The path of an entry in the enclosing source starts with "../". */
+    /** The path of an earlier entry of which this one is a hard link, or null. A path outside the target has the form "/INODE/PATH", below a stored directory. */
     public byte @Nullable [] linkTo;
     /** The index of the mount, in a source with several mounts. */
     public int mount;
@@ -73,6 +73,8 @@ public final class PathEntry {
 
     /** Starts the reads of the ACL and the file handle if the source has postponed them, and is otherwise null. */
     public @Nullable Supplier<Future<?>> postponedReads;
+    /** The entries of a directory, if a digest can show that they are stored as they are. */
+    public @Nullable Digest digest;
     /** The scan that writes the entry, and so decides which source owns it. */
     ScanRecord scan = ScanRecord.NONE;
     private final long[] numbers = new long[NUMBERS.size()];
@@ -82,6 +84,9 @@ public final class PathEntry {
     private static int indexOf(EntryField field) {
         return field.ordinal();
     }
+
+    /** The number of a directory's entries, and the sum of their {@link EntryDigest}s. */
+    public record Digest(long entries, long sum) {}
 
     public boolean has(EntryField field) {
         return (given & (1 << indexOf(field))) != 0;

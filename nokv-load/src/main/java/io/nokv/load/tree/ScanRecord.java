@@ -299,7 +299,12 @@ public final class ScanRecord {
     /** Returns whether another source owns an entry, so that this scan must not delete it. */
     boolean isForeign(SourceFacts facts) {
         ScanStatus.Owners known = owners;
-        return known != null && facts.source() != 0 && known.isSeparate(facts.source());
+        return known != null && facts.source() != 0 && known.isSeparate(facts.source()) && !isLinked(facts, known);
+    }
+
+    /** Returns whether a file may have names in several sources. Each name then belongs to the source of its directory. */
+    private static boolean isLinked(SourceFacts facts, ScanStatus.Owners known) {
+        return facts.linkCount() > 1 && facts.source() != 0 && !known.history().isMerged();
     }
 
     /** Returns whether the origin of an entry keeps the scan from deleting it, although the source lacks or excludes it. */
@@ -311,7 +316,8 @@ public final class ScanRecord {
             // The other scans of the same tree have their own exclusions.
             return isExcluded;
         }
-        return isForeign(facts) || settings.options.reach() == LoadOptions.Reach.OWN || known.history().isMerged();
+        return isForeign(facts) || known.history().isMerged()
+                || (settings.options.reach() == LoadOptions.Reach.OWN && !isLinked(facts, known));
     }
 
     /** Returns whether the scan deletes the stored entries that it excludes. The exclusions of a refresh do not apply to its whole source. */
@@ -332,7 +338,8 @@ public final class ScanRecord {
                 ? stored
                 : stored.withUnconfirmed(staysUnconfirmed(stored));
         if (known == null || known.own() == 0 || facts.source() == known.own()
-                || known.joint().contains(facts.source())) {
+                || known.joint().contains(facts.source())
+                || (isLinked(facts, known) && known.isSeparate(facts.source()))) {
             return facts;
         } else if (protectsEntries() && isForeign(facts)) {
             return facts.withSource(settings.kind == Import.Kind.LOAD ? facts.source() : known.own(), isDirectory);
@@ -391,6 +398,31 @@ public final class ScanRecord {
         if (isRecorded) {
             hasChanges.set(true);
             kept.flush();
+        }
+    }
+
+    /** Returns the directories whose stored entries equal their listings. */
+    List<Long> compare(List<ScanStep.Listing> listings) {
+        return isRecorded && !listings.isEmpty() ? send(new ScanStep.Compare(listings)).unchanged() : List.of();
+    }
+
+    /** Returns whether another source has files that this scan does not read, and shares no directory with it. */
+    public boolean isApartFrom(Import neighbor) {
+        ScanStatus.Owners known = requireNonNull(owners);
+        return !known.history().isMerged() && !known.joint().contains(neighbor.number());
+    }
+
+    /** Returns whether the scan's user may change the whole target of another source. */
+    public boolean mayChange(Import neighbor) {
+        try {
+            TreeWriter.RETRIES.call(requireNonNull(namespace),
+                    target -> target.sources().scan(mount, neighbor.directory(), new ScanStep.Compare(List.of())));
+            return true;
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.NOT_PERMITTED && e.reason() != Reason.NOT_FOUND) {
+                throw e;
+            }
+            return false;
         }
     }
 

@@ -115,11 +115,6 @@ public interface TreeSource {
     /** Adjusts {@link PathEntry#content} to the content that the file has in the namespace, before the two are compared. */
     default void adjustContent(PathEntry entry, Content stored) {}
 
-    /** Returns whether {@link #adjustContent} must also see the files of which only the mtime has changed. */
-    default boolean pinsMtimes() {
-        return false;
-    }
-
     /**
      * Returns whether a stored directory stands for a file system that is no longer mounted there. The writer then keeps its attributes. With
      * {@link LoadOptions#delete}, it changes nothing below it either. The thread that passes the entries calls this method.

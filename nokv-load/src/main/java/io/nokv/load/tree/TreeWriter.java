@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,6 +98,7 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
             top.checkMount(context);
             if (top.entry != null && top.stored != null) {
                 ReplacedTop.suspendGrants(context, entry, top.stored);
+                directories.compareDigests(List.of(top));
             }
             return;
         }
@@ -112,6 +114,21 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
             add(new Child(TreePaths.lastName(entry.path), entry), weight(entry));
         }
         grow(weight(entry));
+    }
+
+    /** Accepts a file with one name. Its entry is created only if the digest of its directory differs. Any thread may call {@code entry}. */
+    public void acceptLater(byte[] path, Supplier<PathEntry> entry) {
+        openParentOf(path);
+        PathEntry parent = open.element().entry;
+        if (parent == null || parent.digest == null || context.scan().kept().hasRows()) {
+            open.element().names--;
+            accept(entry.get());
+        } else if (open.element().isUnchanged) {
+            context.counters().unchanged.increment();
+        } else {
+            add(new Child(TreePaths.lastName(path), null, entry), 1);
+            grow(1);
+        }
     }
 
     /** Takes the place of an entry that the source has but does not pass, so that the stored entry is neither changed nor deleted. */
@@ -194,7 +211,13 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
         for (int from = 0; from < window.opened.size(); from += Namespace.MAX_PAGE) {
             directories.resolve(window.opened.subList(from, Math.min(window.opened.size(), from + Namespace.MAX_PAGE)));
         }
-        window.segments.removeIf(segment -> segment.directory().isSkipped);
+        for (Segment segment : window.segments) {
+            if (segment.directory().isUnchanged) {
+                context.counters().unchanged.add(segment.children().stream()
+                        .filter(child -> child.entry() != null || child.later() != null).count());
+            }
+        }
+        window.segments.removeIf(segment -> segment.directory().isSkipped || segment.directory().isUnchanged);
         window.links.removeIf(link -> link.directory().isSkipped);
         List<Segment> task = new ArrayList<>();
         int weight = 0;
@@ -217,9 +240,19 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
     private void submit(List<Segment> segments) {
         window.tasks.add(workers.submit(() -> {
             if (!stopped) {
+                segments.forEach(segment -> segment.children().replaceAll(this::withEntry));
                 new FileWrites(context, segments).run();
             }
         }));
+    }
+
+    private Child withEntry(Child child) {
+        if (child.later() == null) {
+            return child;
+        }
+        PathEntry entry = child.later().get();
+        context.scan().observe(entry);
+        return new Child(child.name(), entry);
     }
 
     private void settle(Window written) {

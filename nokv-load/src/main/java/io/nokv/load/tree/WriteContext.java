@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Uploads;
 import io.nokv.fsmeta.api.Xattr;
+import io.nokv.fsmeta.client.NamespaceClient;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
@@ -226,7 +227,7 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
         if (listing != null) {
             return names.stream().<@Nullable Entry>map(listing::get).toList();
         }
-        return source.isSparse() || names.size() < MIN_SCANNED_NAMES
+        return source.isSparse() || directory.isUnchanged || names.size() < MIN_SCANNED_NAMES
                 ? lookUp(directory.inode, names)
                 : scan(directory.inode, names);
     }
@@ -317,7 +318,12 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
 
     /** Runs the lookups of many directories. Those of a sparse source run at once, because each finds only an entry or two. */
     <T, R> List<R> concurrently(List<T> directories, Function<T, R> lookup) {
-        return source.isSparse()
+        return concurrently(false, directories, lookup);
+    }
+
+    /** @param areSparse whether these lookups find few entries, whatever the source is */
+    <T, R> List<R> concurrently(boolean areSparse, List<T> directories, Function<T, R> lookup) {
+        return source.isSparse() || (areSparse && namespace instanceof NamespaceClient)
                 ? Tasks.map(directories, CONCURRENT_LOOKUPS, lookup)
                 : directories.stream().map(lookup).toList();
     }

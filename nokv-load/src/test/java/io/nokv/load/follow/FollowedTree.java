@@ -153,7 +153,7 @@ final class FollowedTree implements AutoCloseable {
 
     /** Adds a further source to the root of the mount, as release 0.9.0 did for an import without deletions. */
     void merge(Path source) {
-        long mount = database.namespace().mount(MOUNT).id();
+        long mount = 1;
         ScanOrigin origin = LocalOrigin.of(source.toString().getBytes(UTF_8), ScanOrigin.hostName(), Posix::open);
         long number = 1 + namespace.sources().imports(MOUNT, 0).stream().mapToLong(Import::number).max().orElse(0);
         try (Txn txn = database.runner.begin()) {

@@ -20,6 +20,7 @@ import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.ScanStep;
 import io.nokv.fsmeta.api.SourceChange;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.sql.exec.Execution;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -121,15 +122,23 @@ record SourceDrop(Execution x, String mount, long directory, String path) {
                 level.after, PAGE, 0);
         level.after = page.next();
         level.isListed = page.next() == null;
+        SourceFacts parent = (level.entry == null
+                ? x.namespace().getAttr(mount, directory, 0)
+                : level.entry.attributes()).facts();
         List<Entry> files = new ArrayList<>();
         for (Entry entry : page.entries()) {
             if (entry.attributes().isDirectory()) {
                 level.subdirectories.add(entry);
-            } else if (entry.attributes().facts().source() == source.number()) {
+            } else if (sourceOf(entry.attributes().facts(), parent) == source.number()) {
                 files.add(entry);
             }
         }
         remove(level, withoutStoredBytes(files), source);
+    }
+
+    /** Returns the source of a file's name. A hard-linked file can have names in several sources, and records only one of them. */
+    private static long sourceOf(SourceFacts file, SourceFacts directory) {
+        return file.linkCount() > 1 && file.source() != 0 && !directory.isShared() ? directory.source() : file.source();
     }
 
     private List<Entry> withoutStoredBytes(List<Entry> entries) {

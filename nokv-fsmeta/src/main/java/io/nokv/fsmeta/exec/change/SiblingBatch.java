@@ -65,6 +65,29 @@ public final class SiblingBatch {
         }
     }
 
+    /**
+     * Works like {@link #applyAll} for a user whose rights {@code single} checks. It batches only creates of files. The first one of a batch runs alone, and so
+     * checks the right to their directory.
+     */
+    public static <S extends Operation> void applyChecked(ChangeSet changes, List<S> steps, List<MutationResult> results,
+            Consumer<? super S> single) {
+        for (int from = 0, to = 1; from < steps.size(); from = to++) {
+            S first = steps.get(from);
+            single.accept(first);
+            while (to < steps.size() && needsOnlyDirectory(first) && needsOnlyDirectory(steps.get(to))
+                    && areSiblings(first, steps.get(to), groupOf(first))) {
+                to++;
+            }
+            applyAll(changes, steps.subList(from + 1, to), results, () -> {}, single);
+        }
+    }
+
+    /** Returns whether a step creates a file for which any user with the right to its directory has the right. */
+    private static boolean needsOnlyDirectory(Operation step) {
+        return step instanceof Mutation.Create create && groupOf(step) != 0 && create.inode().number() == 0
+                && create.inode().creator().id() <= 0;
+    }
+
     private static <S extends Operation> void applyPrefetched(ChangeSet changes, List<S> batch,
             Consumer<? super S> single) {
         // The first step reports a mount that is missing or not permitted.

@@ -260,7 +260,7 @@ public final class Transactions {
         if (guarded.isUnrestricted()) {
             SiblingBatch.applyAll(changes, StepReferences.withKnownParents(steps, results), results, () -> {}, single);
         } else {
-            steps.forEach(single);
+            SiblingBatch.applyChecked(changes, StepReferences.withKnownParents(steps, results), results, single);
         }
         ResponseLimit limit = CallContext.current().responseLimit();
         if (limit != null) {
