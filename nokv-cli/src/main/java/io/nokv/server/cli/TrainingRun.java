@@ -59,6 +59,7 @@ public final class TrainingRun {
             Path data = directory.resolve("data");
             run("--help");
             run("version");
+            run("import", source.toString(), "--path", "/", "--data", data.toString());
             run("quickstart", source.toString(), "--data", data.toString());
             run("import", source.toString(), "--data", data.toString());
             run("fsck", "--data", data.toString());

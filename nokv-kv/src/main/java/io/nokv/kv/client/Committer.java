@@ -19,7 +19,6 @@ import io.nokv.lsm.Engine;
 import io.nokv.lsm.WriteBatch;
 import io.nokv.lsm.WriteTicket;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Commits the transactions of a single server, in one phase. Thread-safe. */
 public final class Committer {
-    private static final int ADD_STRIPES = 4_096;
 
     /** The segments of large transactions, which lock their keys. */
     public interface Segments {
@@ -49,8 +47,8 @@ public final class Committer {
     private final Segments segments;
     /** The latest ticket; what an answer without writes may rest on. */
     private volatile WriteTicket newest;
-    /** By the hash of a key: the number of the last commit that added to it. Used only in the sequencer's turn. */
-    private final long[] lastAdd = new long[ADD_STRIPES];
+    /** Used only in the sequencer's turn. */
+    private final RecentAdds recentAdds = new RecentAdds();
     /** How many commits are visible in the engine. Written only in the sequencer's turn. */
     private volatile long placements;
 
@@ -132,10 +130,6 @@ public final class Committer {
         return new CommitAnswer.Committed(slot.commitTs());
     }
 
-    private static int stripe(Mutation mutation) {
-        return (Arrays.hashCode(mutation.key()) * 0x9E3779B1 >>> 12) & ADD_STRIPES - 1;
-    }
-
     /**
      * One commit on its way into the log. Many commits add to the same counter, so additions take no latch and are judged in the sequencer's turn. The
      * other mutations are judged before, side by side, and again in that turn if somebody may have added to one of their keys meanwhile.
@@ -190,7 +184,7 @@ public final class Committer {
         /** Returns null if a mutation is refused. */
         private WriteBatch seal(Timestamp commitTs) {
             for (Mutation mutation : others) {
-                if (lastAdd[stripe(mutation)] > judgedAt) {
+                if (recentAdds.mayHaveAddedSince(mutation.key(), judgedAt)) {
                     OnePhaseCommit.Outcome.Ready all = evaluate(writes.mutations());
                     return all == null ? null : all.seal(commitTs);
                 }
@@ -231,7 +225,7 @@ public final class Committer {
             }
             observer.applied(batch);
             long number = placements + 1;
-            adds.forEach(add -> lastAdd[stripe(add)] = number);
+            adds.forEach(add -> recentAdds.record(add.key(), number));
             placements = number;
             newest = ticket;
             return ticket;

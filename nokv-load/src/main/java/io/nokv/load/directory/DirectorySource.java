@@ -227,7 +227,7 @@ final class DirectorySource implements TreeSource {
     @Override
     public boolean isUnmounted(PathEntry entry, Attributes stored, boolean hasSameParent) {
         boolean isUnmounted = mounts.isMissing(entry, stored, stored.facts().isMountPoint())
-                || (hasSameParent && mounts.wasCovered(entry, stored));
+                || (hasSameParent && stored.facts().source() == 0 && mounts.wasCovered(entry, stored));
         if (isUnmounted) {
             tally.unmounted(MissingMounts.message(entries.shown(entry.path)), options.delete() && !entry.isPartial);
             if (!entry.isPartial) {

@@ -39,6 +39,9 @@ final class OutsideNames implements AutoCloseable {
     /** The limit on the stored names of one file that are checked in the source. One that still exists is enough. */
     private static final int MAX_NAMES = 64;
 
+    /** A stored name, in the form of {@link PathEntry#linkTo}, and its inode in the namespace. */
+    private record Name(String path, long inode) {}
+
     /** The real paths of the other targets, by their inodes. Null until the first changed name needs them. */
     private @Nullable Map<Long, byte[]> targets;
     private final String host;
@@ -47,7 +50,7 @@ final class OutsideNames implements AutoCloseable {
     private final Posix posix;
     private final ScanThreads threads;
     private final TemporarySpace scratch;
-    /** The stored names by inode number and birth time, in the form of {@link PathEntry#linkTo}. */
+    /** The stored names by the inode number and the birth time of their file. */
     private final SpillMap storedNames;
     private final Set<Long> devices = new HashSet<>();
     /** The files that have names outside the subdirectory. Null until the first new name needs them. */
@@ -84,8 +87,12 @@ final class OutsideNames implements AutoCloseable {
                     || entry.attributes().totalLinkCount() < file.linkCount()) && !targets().isEmpty()
                     && incomplete().has(ImportOptions.FileId.of(file))) {
                 searchOnce();
-                namesOf(key(file.inode(), file.birthNs())).stream().filter(name -> isNameOf(name, file)).findFirst()
-                        .ifPresent(name -> names.put(path, name));
+                List<Name> known = namesOf(key(file.inode(), file.birthNs()));
+                // An entry that is joined already is updated like any other.
+                if (entry == null || known.stream().noneMatch(name -> name.inode == entry.inode())) {
+                    known.stream().map(Name::path).filter(name -> isNameOf(name, file)).findFirst()
+                            .ifPresent(name -> names.put(path, name));
+                }
             }
         });
         return names;
@@ -136,7 +143,7 @@ final class OutsideNames implements AutoCloseable {
             SourceFacts facts = entry.attributes().facts();
             if (!entry.attributes().isDirectory() && facts.source() != 0 && devices.stream().anyMatch(
                     device -> incomplete().has(new ImportOptions.FileId(device, facts.inode(), facts.birthNs())))) {
-                add(key(facts.inode(), facts.birthNs()), "/" + target + "/" + path);
+                add(key(facts.inode(), facts.birthNs()), new Name("/" + target + "/" + path, entry.inode()));
             }
             return entry.inode() != own && !targets().containsKey(entry.inode());
         }));
@@ -146,22 +153,23 @@ final class OutsideNames implements AutoCloseable {
         return new ByteWriter().u64(inode).u64(birthNs).toBytes();
     }
 
-    private void add(byte[] key, String path) {
-        List<String> known = namesOf(key);
+    private void add(byte[] key, Name name) {
+        List<Name> known = namesOf(key);
         if (known.size() < MAX_NAMES) {
-            ByteWriter value = new ByteWriter().varint(known.size() + 1L);
-            known.forEach(name -> value.bytes(BytePaths.bytes(name)));
-            storedNames.put(key, value.bytes(BytePaths.bytes(path)).toBytes());
+            known.add(name);
+            ByteWriter value = new ByteWriter().varint(known.size());
+            known.forEach(each -> value.bytes(BytePaths.bytes(each.path)).u64(each.inode));
+            storedNames.put(key, value.toBytes());
         }
     }
 
-    private List<String> namesOf(byte[] key) {
-        List<String> names = new ArrayList<>();
+    private List<Name> namesOf(byte[] key) {
+        List<Name> names = new ArrayList<>();
         byte[] value = storedNames.get(key);
         if (value != null) {
             ByteReader in = new ByteReader(value);
             for (long left = in.varint(); left > 0; left--) {
-                names.add(BytePaths.of(in.bytes()));
+                names.add(new Name(BytePaths.of(in.bytes()), in.u64()));
             }
         }
         return names;

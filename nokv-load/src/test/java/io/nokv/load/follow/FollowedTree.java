@@ -166,6 +166,11 @@ final class FollowedTree implements AutoCloseable {
         runImport(source, false);
     }
 
+    /** Moves the clock of the database ahead of this machine's, so that every file counts as older than the last scan. */
+    void settleAllFiles() {
+        database.clock.passMillis(Math.max(0, System.currentTimeMillis() + 86_400_000 - database.clock.wallMillis()));
+    }
+
     /** Imports the tree as the command does without options. */
     ImportReport runDefaultImport() {
         return runImport(options(), LoadOptions.Reach.OWN);

@@ -31,6 +31,8 @@ import java.util.function.Supplier;
 
 /** An open database: its store, transactions, namespace and SQL. The package description lists the other ways to open one. Thread-safe. */
 public final class Database implements ServedDatabase, AutoCloseable {
+    private static final long LARGE_MEMTABLE_BYTES = 8 << 20;
+
     private final String shown;
     private final Ports ports;
     private final Closer opened;
@@ -171,6 +173,13 @@ public final class Database implements ServedDatabase, AutoCloseable {
     /** What the store counts; nothing when it has no files. */
     public EngineStats storeStats() {
         return hasFiles() ? engine.stats() : PostgresStore.NO_FILES;
+    }
+
+    /** Writes large memtables to tables. Call it before closing after a bulk write, so that the next start need not replay their log. */
+    public void flushIfLarge() {
+        if (hasFiles() && !engine.hasFailed() && engine.stats().memory().memtables() > LARGE_MEMTABLE_BYTES) {
+            engine.flush();
+        }
     }
 
     private Engine files() {

@@ -36,7 +36,17 @@ public final class NamespaceArguments extends ConnectionArguments {
     /** Opens the namespace for an import, and keeps the memory of the process low. Only a dry run needs an existing database. */
     public OpenNamespace openForImport(boolean isDryRun) {
         OldGenerationCollector.startIfEnabled();
-        return address() == null ? embedded(openForOnePass(isDryRun)) : remote();
+        if (address() != null) {
+            return remote();
+        }
+        Database database = openForOnePass(isDryRun);
+        return new OpenNamespace(database.namespace(), () -> {
+            try (database) {
+                if (!isDryRun) {
+                    database.flushIfLarge();
+                }
+            }
+        });
     }
 
     public OpenNamespace openExisting() {
