@@ -93,6 +93,8 @@ follower:
   source: ""
   mount: default
   path: /
+  # The machine name under which a directory is recorded. Default: the name of the release's service.
+  host: ""
   # A secret whose key "token" the sender of bucket events presents. With it, the service NAME-follower receives events on port 9100.
   webhookSecret: ""
   # Further options of the command.

@@ -61,7 +61,11 @@ public record NokvProgram(List<String> command, Map<String, String> environment)
 
     /** Runs the benchmark's own classes with the JVM options that the launcher gives {@code nokv import}. */
     public static NokvProgram importer() {
-        return bulkTool("-XX:MaxNewSize=96m", "-Dnokv.collectOldGeneration=true");
+        return bulkTool("-XX:MaxNewSize=96m", "-Dnokv.collectOldGeneration=true", "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-C1ProfileCalls", "-XX:-C1ProfileVirtualCalls", "-XX:-C1ProfileInlinedCalls",
+                "-XX:-C1ProfileBranches", "-XX:-C1ProfileCheckcasts", "-XX:Tier4InvocationThreshold=500000",
+                "-XX:Tier4MinInvocationThreshold=100000", "-XX:Tier4CompileThreshold=1500000",
+                "-XX:Tier4BackEdgeThreshold=4000000");
     }
 
     private static NokvProgram bulkTool(String... javaOptions) {

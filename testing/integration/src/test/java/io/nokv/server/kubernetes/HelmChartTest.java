@@ -142,6 +142,14 @@ class HelmChartTest {
     }
 
     @Test
+    void allFollowersOfADirectoryAreOneSource() throws Exception {
+        JsonNode objects = accept("insecure=true,follower.replicas=2,follower.source=/mnt/data");
+        String command = find(objects, "Deployment", "index-nokv-follower")
+                .at("/spec/template/spec/containers/0/command").toString();
+        assertTrue(command.contains("\"--host\",\"index-nokv."), command);
+    }
+
+    @Test
     void aFollowersWebhookHasAService() throws Exception {
         JsonNode objects = accept("insecure=true,follower.replicas=1,follower.source=s3://b,follower.webhookSecret=w");
         JsonNode service = find(objects, "Service", "index-nokv-follower");

@@ -39,4 +39,10 @@ class CompilerOptionsTest {
         assertEquals(options("nokv", "\"load \"*) compilers+=", ";;"),
                 options(PROGRAM, "static NokvProgram bulkTool(", "\n    }"));
     }
+
+    @Test
+    void aSingleImportHasTheSameThresholds() throws IOException {
+        assertEquals(options("nokv", "# A single import", "\nfi"),
+                options(PROGRAM, "-XX:-C1ProfileCalls", "\n    }"));
+    }
 }
