@@ -92,7 +92,7 @@ public final class FollowBenchmark implements Callable<Integer> {
                 return 0;
             }
             long start = System.nanoTime();
-            Process follower = importer.start("import", tree.toString(), "--follow", "--addr", address);
+            Process follower = importer.start("import", tree.toString(), "--path", "/", "--follow", "--addr", address);
             try {
                 awaitComparison(client, follower, "default");
                 System.out.printf(Locale.ROOT, "The first comparison of %,d files took %.1f s.%n%n", files,
@@ -110,7 +110,8 @@ public final class FollowBenchmark implements Callable<Integer> {
                 follower.waitFor();
             }
             start = System.nanoTime();
-            if (importer.start("import", tree.toString(), "--delete", "--addr", address).waitFor() != 0) {
+            if (importer.start("import", tree.toString(), "--path", "/", "--delete", "--addr", address)
+                    .waitFor() != 0) {
                 throw new IOException("the import failed");
             }
             System.out.printf(Locale.ROOT, "A repeated nokv import --delete took %.1f s.%n",
@@ -125,14 +126,16 @@ public final class FollowBenchmark implements Callable<Integer> {
         System.out.println("| round | import | first comparison | ratio of the times |\n|---|---|---|---|");
         for (int round = 0; round <= firstRounds; round++) {
             long start = System.nanoTime();
-            if (importer.start("import", tree.toString(), "--mount", "imported" + round, "--addr", address)
+            if (importer
+                    .start("import", tree.toString(), "--path", "/", "--mount", "imported" + round, "--addr", address)
                     .waitFor() != 0) {
                 throw new IOException("the import failed");
             }
             double imported = (System.nanoTime() - start) / 1e9;
             start = System.nanoTime();
             client.registerMount("followed" + round);
-            Process follower = importer.start("import", tree.toString(), "--follow", "--mount", "followed" + round,
+            Process follower = importer.start("import", tree.toString(), "--path", "/", "--follow", "--mount",
+                    "followed" + round,
                     "--addr", address);
             try {
                 awaitComparison(client, follower, "followed" + round);

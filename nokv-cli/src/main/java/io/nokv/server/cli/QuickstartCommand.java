@@ -95,7 +95,8 @@ final class QuickstartCommand implements Callable<Integer> {
                 .println("Importing the metadata of " + source + " into " + (isEmbedded ? directory : where.address()));
         try (OpenNamespace open = isEmbedded ? share(directory) : where.openExisting()) {
             String tree = NativePath.logical(source);
-            String target = ImportCommand.defaultTarget(open.forLoading(), mount, tree, samePath, ScanOrigin.hostName());
+            String target = ImportCommand.defaultTarget(open.forLoading(), mount, tree, samePath,
+                    ScanOrigin.hostName());
             ImportReport report = ImportCommand.run(terminal, open.forLoading(), mount, tree, target, directory);
             ImportSummary.print(terminal, report, target, isEmbedded ? DataDirectory.bytes(directory) : -1);
             int code = ask(url, mount, target);

@@ -25,7 +25,7 @@ final class ImportedChecksumsTest {
         }
         Files.writeString(project.file("sums"), SUM + "  copy\n" + SUM + "  original\n");
         project.ok("init");
-        project.ok("import ./source" + firstOptions);
+        project.ok("import ./source --path /" + firstOptions);
         project.ok("load ./sums --sync");
 
         Files.setLastModifiedTime(Files.writeString(source.resolve("copy"), "diff"), FileTime.fromMillis(2_000_000));

@@ -90,7 +90,7 @@ class NamespaceCommandsTest {
         Path source = Files.createDirectory(directory.resolve("source"));
         Files.createDirectories(source.resolve("a/b"));
         Files.writeString(source.resolve("a/b/file"), "12345");
-        JsonNode report = json("import", source.toString()).get(0);
+        JsonNode report = json("import", source.toString(), "--path", "/").get(0);
         assertEquals(3, report.get("entries").asInt());
         assertEquals(3, report.get("created").asInt());
         assertTrue(report.get("database_bytes").asLong() > 0);
@@ -152,7 +152,7 @@ class NamespaceCommandsTest {
         Path source = Files.createDirectory(directory.resolve("source"));
         Files.createDirectories(source.resolve("a/b"));
         Files.writeString(source.resolve("a/b/file"), "12345");
-        json("import", source.toString());
+        json("import", source.toString(), "--path", "/");
         String version = json("snapshot", "create", "/a", "--label", "first").get(0).get("read_version_text").asText();
         assertEquals(0, json("snapshot", "diff", "/a", "first").size());
         json("rm", "/a/b/file");
@@ -188,7 +188,7 @@ class NamespaceCommandsTest {
         Path source = Files.createDirectory(directory.resolve("source"));
         Files.createDirectories(source.resolve("a/inner"));
         Files.createDirectories(source.resolve("b/work"));
-        json("import", source.toString());
+        json("import", source.toString(), "--path", "/");
         json("snapshot", "create", "/a", "--label", "of-a");
         json("snapshot", "create", "/b", "--label", "daily");
         String time = Instant.now().toString();
@@ -224,7 +224,7 @@ class NamespaceCommandsTest {
         Path source = Files.createDirectory(directory.resolve("source"));
         Files.createDirectories(source.resolve("a/b"));
         Files.writeString(source.resolve("a/b/file"), "12345");
-        json("import", source.toString());
+        json("import", source.toString(), "--path", "/");
         assertEquals(0, json("trash", "list").size());
         assertTrue(run("rm", "/a/b").expect(ExitCode.FAILED).err().contains("NOT_EMPTY"));
         assertEquals("/a/b", json("rm", "-r", "/a/b").get(0).get("removed").asText());

@@ -29,7 +29,7 @@ public record Import(long number, long directory, String address, Kind kind, lon
      * The result of the last finished scan. A count or a size is {@link #UNKNOWN} if the scan could not determine it.
      *
      * @param startedAtMillis 0 if no scan has finished
-     * @param staleEntries the stored entries that the source no longer has
+     * @param staleEntries 0 if the scan has deleted the entries that the source no longer has, and otherwise {@link #UNKNOWN}
      * @param unreadPaths the first of the unread directories, escaped and relative to the target
      * @param rejectedKeys the keys of a bucket, or the rows of a list, that have no entry
      * @param noncurrentBytes the bytes of a bucket's noncurrent versions, which no entry counts

@@ -133,7 +133,8 @@ public final class SourcePaths {
         long source = name.source;
         if (name.isLinked && source != 0) {
             // A file can have names in several sources, and records only one of them.
-            SourceFacts above = (parent.isEmpty() ? view.getAttr(mount, Namespace.ROOT_INODE) : attributes(parent)).facts();
+            SourceFacts above = (parent.isEmpty() ? view.getAttr(mount, Namespace.ROOT_INODE) : attributes(parent))
+                    .facts();
             source = above.isShared() ? source : above.source();
         }
         return directory.prefixes.computeIfAbsent(source, key -> Optional.ofNullable(confirmedPrefix(parent, key)))

@@ -62,7 +62,8 @@ public record ImportRecord(Import source, String host, Sources.Identity top, boo
                 .u64(top.inode()).u64(top.birthNs()).u8(takesOver ? 1 : 0);
         out.signedVarint(coverage.rejectedKeys()).signedVarint(coverage.noncurrentBytes());
         out.u8(exclusions.oneFileSystem() ? 1 : 0).varint(exclusions.rules().size());
-        exclusions.rules().forEach(rule -> out.bytes(rule.path().getBytes(UTF_8)).bytes(rule.pattern().getBytes(UTF_8)));
+        exclusions.rules()
+                .forEach(rule -> out.bytes(rule.path().getBytes(UTF_8)).bytes(rule.pattern().getBytes(UTF_8)));
         return out.bytes(alias.getBytes(UTF_8)).bytes(instance.getBytes(UTF_8)).u8(isPruned ? 1 : 0).toBytes();
     }
 

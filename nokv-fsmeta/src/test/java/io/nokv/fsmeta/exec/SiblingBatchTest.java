@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
+import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
@@ -17,6 +19,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.WatchEvent;
@@ -25,6 +28,7 @@ import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.testing.Await;
 import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -228,5 +232,36 @@ class SiblingBatchTest {
                             .toList(),
                     Reason.FENCED, 0);
         }
+    }
+
+    @Test
+    void aUserWithAGrantCreatesInBatchesAndOnlyThere() {
+        try (NamespaceUnderTest fs = NamespaceUnderTest.open()) {
+            long home = fs.mkdir(ROOT, "home");
+            long other = fs.mkdir(ROOT, "other");
+            fs.namespace().users().create("root", null, true);
+            fs.namespace().users().create("ada", null, false);
+            fs.namespace().users().grant("ada", MOUNT, home, Privilege.WRITE);
+            fs.namespace().users().grant("ada", MOUNT, other, Privilege.READ);
+            Namespace ada = new AccessControl(fs.namespace(), false).as("ada");
+            assertEquals(Reason.NOT_PERMITTED, refusal(() -> ada.transact(
+                    Stream.concat(creates(home, 0, "a", "b", "c", "d").stream(),
+                            creates(other, 0, "a", "b", "c", "d").stream()).toList(),
+                    null)));
+            assertEquals(List.of(), list(fs, home));
+            allocatedByCreates(ada, home, "warm");
+            long restricted = allocatedByCreates(ada, home, "a");
+            long unrestricted = allocatedByCreates(fs.namespace(), home, "b");
+            assertTrue(restricted < 1.3 * unrestricted, restricted + " and " + unrestricted + " bytes");
+        }
+    }
+
+    private static long allocatedByCreates(Namespace namespace, long directory, String prefix) {
+        List<Mutation> steps = creates(directory, 0,
+                IntStream.range(100, 900).mapToObj(i -> prefix + i).toArray(String[]::new));
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        namespace.transact(steps, null);
+        return threads.getCurrentThreadAllocatedBytes() - before;
     }
 }

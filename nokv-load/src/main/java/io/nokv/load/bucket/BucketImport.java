@@ -188,7 +188,8 @@ public final class BucketImport {
     }
 
     private void write(PathList chunk, TargetDirectory target, String mount) {
-        try (chunk; TreeWriter writer = new TreeWriter(namespace, target, deletes() ? options : options.withoutDelete(),
+        try (chunk;
+                TreeWriter writer = new TreeWriter(namespace, target, deletes() ? options : options.withoutDelete(),
                         chunk, counters)) {
             chunk.setHasObjectKeys();
             chunk.check();

@@ -21,7 +21,7 @@ import java.util.List;
  */
 public record ImportReport(long entries, long directories, long files, long symlinks, long special, long links,
         long bytes, long created, long updated, long deleted, long unchanged, long vanished, long failed, long excluded,
-        long transactions, long elapsedNanos, List<Warning> warnings, List<String> deletions,  String retained) {
+        long transactions, long elapsedNanos, List<Warning> warnings, List<String> deletions, String retained) {
     /** How many warnings, and how many deletions, are kept as text. */
     public static final int MAX_WARNINGS = 50;
 

@@ -69,7 +69,8 @@ public record LocalParents(ImportOptions options, Supplier<Posix> opener) implem
                         .attributes();
                 PathEntry real = read(posix, names, names.size() - up);
                 SourceFacts facts = stored.facts();
-                if (real.isSameFileAs(stored) || (isOwnPath && facts.inode() != 0 && !real.hasOtherIdentityThan(stored))) {
+                if (real.isSameFileAs(stored)
+                        || (isOwnPath && facts.inode() != 0 && !real.hasOtherIdentityThan(stored))) {
                     copyPermissions(namespace, stored, real);
                 } else if (!isOwnPath) {
                     return;

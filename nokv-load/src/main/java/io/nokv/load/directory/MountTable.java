@@ -21,7 +21,8 @@ final class MountTable {
     private static final Path TABLE = Path.of("/proc/self/mountinfo");
     private static final int MOUNT_POINT_FIELD = 4;
     private static final Set<String> KERNEL_TYPES = Set.of("proc", "sysfs", "devtmpfs", "devpts", "cgroup", "cgroup2",
-            "debugfs", "tracefs", "securityfs", "configfs", "selinuxfs", "pstore", "bpf", "efivarfs", "fusectl", "mqueue",
+            "debugfs", "tracefs", "securityfs", "configfs", "selinuxfs", "pstore", "bpf", "efivarfs", "fusectl",
+            "mqueue",
             "binfmt_misc", "nsfs", "nfsd", "rpc_pipefs");
     private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 

@@ -62,7 +62,8 @@ final class OutsideNames implements AutoCloseable {
         this.host = host;
         this.edits = edits;
         // The import itself reports the attributes that cannot be read.
-        this.entries = new LocalEntries(options, (_, _) -> {}, new LocalEntries.Postponement(Long.MAX_VALUE, threads, 0));
+        this.entries = new LocalEntries(options, (_, _) -> {},
+                new LocalEntries.Postponement(Long.MAX_VALUE, threads, 0));
         this.posix = posix;
         this.threads = threads;
         this.scratch = scratch;
@@ -108,7 +109,8 @@ final class OutsideNames implements AutoCloseable {
             }
             for (Import neighbor : scan.isRecorded() && edits.canScan() ? scan.neighbors() : List.<Import>of()) {
                 String path = neighbor.realPath();
-                if (path != null && neighbor.host().equals(host) && scan.isApartFrom(neighbor) && scan.mayChange(neighbor)) {
+                if (path != null && neighbor.host().equals(host) && scan.isApartFrom(neighbor)
+                        && scan.mayChange(neighbor)) {
                     targets.put(neighbor.directory(), NameEscapes.unescape(path + "/"));
                 }
             }
@@ -180,7 +182,8 @@ final class OutsideNames implements AutoCloseable {
         int slash = path.indexOf('/', 1);
         byte[] top = requireNonNull(targets().get(Long.parseLong(path.substring(1, slash))));
         try {
-            return ImportOptions.FileId.of(posix.status(Bytes.concat(top, BytePaths.bytes(path.substring(slash + 1))), false))
+            return ImportOptions.FileId
+                    .of(posix.status(Bytes.concat(top, BytePaths.bytes(path.substring(slash + 1))), false))
                     .equals(ImportOptions.FileId.of(file));
         } catch (PosixException e) {
             if (!e.vanished() && !e.isDenied()) {

@@ -97,6 +97,7 @@ public final class RecordedExclusions {
         // A stored rule uses a status only to recognize a directory, so the status of the top serves for its ancestors too.
         return ancestors.stream().anyMatch(path -> rules.stream().anyMatch(rule -> rule.matches(path, top)))
                 || (source.exclusions().oneFileSystem() && top.device() != posix
-                        .status(TreePaths.join(options.source(), BytePaths.bytes(source.relativeTop())), true).device());
+                        .status(TreePaths.join(options.source(), BytePaths.bytes(source.relativeTop())), true)
+                        .device());
     }
 }

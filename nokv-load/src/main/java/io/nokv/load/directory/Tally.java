@@ -146,6 +146,6 @@ final class Tally {
                 failed + unmounted,
                 excluded,
                 written.transactions.sum(), elapsedNanos, List.copyOf(warnings), written.deletions(),
-                 written.retainedNotice());
+                written.retainedNotice());
     }
 }

@@ -152,7 +152,8 @@ public final class TreeImport {
         try (Posix posix = opener.get()) {
             TargetDirectory target = TargetDirectory.existing(namespace, options.mount(), options.target(), true);
             if ((options.oneFileSystem() || !options.excluded().isEmpty())
-                    && LossCheck.after(start(target, posix).plan(origin(), writing()).owners().history()) != LossCheck.NONE) {
+                    && LossCheck.after(
+                            start(target, posix).plan(origin(), writing()).owners().history()) != LossCheck.NONE) {
                 rehearse(LossCheck.EXCLUDED);
             }
         }
@@ -205,7 +206,7 @@ public final class TreeImport {
             DirectorySource source = new DirectorySource(namespace, reading, tally, posix, lastScanMillis == 0
                     ? null
                     : new LocalEntries.Postponement(TimeUnit.MILLISECONDS.toNanos(lastScanMillis - CTIME_TICK_MILLIS),
-                                    threads, target.scan().number()));
+                            threads, target.scan().number()));
             TreeEdits edits = new TreeEdits(namespace, target, writing, source, counters);
             try (ImportedMoves moves = new ImportedMoves(edits, reading, tally, opener);
                     OutsideNames outside = enclosing == null && target.scan().neighbors().isEmpty()

@@ -52,7 +52,7 @@ final class DirectoryWrites {
             Iterator<List<@Nullable Entry>> found = context
                     .concurrently(byParent.keySet().stream().anyMatch(parent -> parent.isUnchanged),
                             List.copyOf(byParent.entrySet()), group -> context.lookUp(group.getKey(),
-                            group.getValue().stream().map(child -> TreePaths.lastName(child.path)).toList()))
+                                    group.getValue().stream().map(child -> TreePaths.lastName(child.path)).toList()))
                     .iterator();
             byParent.forEach((parent, children) -> match(parent, children, found.next(), replaced));
             skipDeferredAndUnmounted(level);
@@ -138,7 +138,8 @@ final class DirectoryWrites {
     /** Lists many small directories with each call. It stops if they are much larger than in the source, where lookups cost less. */
     private void readAhead(List<Directory> level) {
         List<Directory> small = level.stream()
-                .filter(directory -> !directory.empty && !directory.isUnchanged && directory.closed && directory.names <= MAX_READ_AHEAD_NAMES)
+                .filter(directory -> !directory.empty && !directory.isUnchanged && directory.closed
+                        && directory.names <= MAX_READ_AHEAD_NAMES)
                 .toList();
         long remaining = 2 * small.stream().mapToLong(directory -> directory.names + 1).sum();
         for (int done = 0; done < small.size() && remaining > 0;) {

@@ -58,7 +58,9 @@ final class LinkWrites {
 
     /** Looks up the first names, which can be in the targets of other sources. */
     private void findFirstNames(List<String> paths) {
-        paths.stream().collect(Collectors.groupingBy(path -> path.substring(0, path.startsWith("/") ? path.indexOf('/', 1) + 1 : 0)))
+        paths.stream()
+                .collect(Collectors
+                        .groupingBy(path -> path.substring(0, path.startsWith("/") ? path.indexOf('/', 1) + 1 : 0)))
                 .forEach((prefix, group) -> context
                         .findAll(prefix.isEmpty() ? top : Long.parseLong(prefix.substring(1, prefix.length() - 1)),
                                 group.stream().map(path -> path.substring(prefix.length())).toList())

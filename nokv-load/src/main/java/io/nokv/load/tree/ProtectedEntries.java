@@ -98,7 +98,8 @@ record ProtectedEntries(WriteContext context, boolean areExcluded) {
     }
 
     private boolean hasProtectedBelow(Entry entry) {
-        return entry.attributes().isDirectory() && !context.walk(entry.inode(), page -> protectedAmong(page, true).isEmpty());
+        return entry.attributes().isDirectory()
+                && !context.walk(entry.inode(), page -> protectedAmong(page, true).isEmpty());
     }
 
     /**

@@ -197,7 +197,8 @@ public final class ScanRecord {
     private void relateTo(List<Import> sources, ScanStatus.Owners known) {
         neighbors = sources.stream()
                 .filter(source -> source.kind() != Import.Kind.LOAD && source.number() != known.own()).toList();
-        foreignTargets = neighbors.stream().filter(source -> protectsEntries() && known.separate().contains(source.number()))
+        foreignTargets = neighbors.stream()
+                .filter(source -> protectsEntries() && known.separate().contains(source.number()))
                 .map(Import::directory).collect(Collectors.toSet());
         List<Import> own = sources.stream().filter(source -> source.number() == known.own()).toList();
         lastScanMillis = own.stream().mapToLong(source -> source.coverage().startedAtMillis()).max().orElse(0);
@@ -248,7 +249,8 @@ public final class ScanRecord {
     ScanStatus send(ScanStep step) {
         ScanStatus status = TreeWriter.RETRIES.call(requireNonNull(namespace),
                 target -> target.sources().scan(mount, top, step));
-        if (!(step instanceof ScanStep.Finish || step instanceof ScanStep.Release || step instanceof ScanStep.Compare)) {
+        if (!(step instanceof ScanStep.Finish || step instanceof ScanStep.Release
+                || step instanceof ScanStep.Compare)) {
             awaited = status.awaited().stream().collect(Collectors.groupingBy(each -> each.identity().inode()));
         }
         status.suspended().forEach(path -> settings.notices.accept("the grants on " + path

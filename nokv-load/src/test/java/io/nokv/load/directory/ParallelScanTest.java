@@ -11,6 +11,7 @@ import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.tree.BytePaths;
+import io.nokv.load.tree.PathEntry;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -63,7 +64,7 @@ class ParallelScanTest {
         try (Posix posix = Posix.open(beforeStatus);
                 ScanThreads threads = new ScanThreads(count, () -> Posix.open(beforeStatus));
                 TreeScan scan = new TreeScan(options(count), new LocalEntries(options(count), (_, _) -> {}), posix,
-                        threads, 0)) {
+                        threads, new PathEntry(), 0)) {
             for (TreeScan.Item item = scan.next(); item != null; item = scan.next()) {
                 paths.add(BytePaths.of(((TreeScan.Found) item).entry().path));
             }

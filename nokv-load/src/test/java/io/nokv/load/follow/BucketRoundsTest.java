@@ -64,7 +64,8 @@ class BucketRoundsTest {
         namespace = database.namespace();
         TargetDirectory target = TargetDirectory.existing(namespace, MOUNT, new byte[]{'/'}, false);
         LoadOptions options = new LoadOptions(true, false, false, 50, 2);
-        target.scanWith(namespace, new ScanRecord.Settings(ScanOrigin.of("s3://b/"), Import.Kind.FOLLOWER, options, true, _ -> {}));
+        target.scanWith(namespace,
+                new ScanRecord.Settings(ScanOrigin.of("s3://b/"), Import.Kind.FOLLOWER, options, true, _ -> {}));
         Source claimed = namespace.sources().change(MOUNT, ROOT,
                 new SourceChange.Claim("s3://b/", "stdin", "f", 60_000));
         hints.setOpen(true);

@@ -159,7 +159,8 @@ final class FollowedTree implements AutoCloseable {
         try (Txn txn = database.runner.begin()) {
             txn.put(ImportRecord.lastNumberKey(mount), NumberRecord.encode(RowKind.SOURCE, number));
             txn.put(ImportRecord.key(mount, number),
-                    new ImportRecord(new Import(number, ROOT, origin.address(), Import.Kind.IMPORT, 1, Import.Coverage.NONE),
+                    new ImportRecord(
+                            new Import(number, ROOT, origin.address(), Import.Kind.IMPORT, 1, Import.Coverage.NONE),
                             origin.host(), origin.top(), false, ScanExclusions.NONE, "", "", false).encode());
             assertInstanceOf(CommitOutcome.Committed.class, txn.commit());
         }

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.SourceFacts.ScanState;
 import io.nokv.fsmeta.api.SourceScans;
 import io.nokv.load.directory.Exclusion;
@@ -193,6 +196,10 @@ class FollowerScansTest {
     @ValueSource(booleans = {false, true})
     void aStoredDirectoryShowsThatItIsExcluded(boolean follows) {
         tree.shell("mkdir -p d/.snapshot");
+        tree.runImport();
+        // The directory stays for an entry that a user has created.
+        tree.namespace.apply(new Mutation.Create(FollowedTree.MOUNT, tree.stat("d/.snapshot").inode(),
+                FileName.of("own"), NewInode.file(0644)), null);
         for (ScanState state : List.of(ScanState.READ, ScanState.EXCLUDED, ScanState.READ)) {
             tree.excluded = state == ScanState.READ ? Set.of() : Set.of(Exclusion.ofPattern(".snapshot"));
             if (follows) {

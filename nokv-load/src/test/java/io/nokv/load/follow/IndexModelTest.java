@@ -111,7 +111,8 @@ class IndexModelTest {
     }
 
     private Supplier<String> story(Object subject) {
-        return () -> subject + " after\n" + String.join("\n", history.subList(Math.max(0, history.size() - 30), history.size()));
+        return () -> subject + " after\n"
+                + String.join("\n", history.subList(Math.max(0, history.size() - 30), history.size()));
     }
 
     private void changeSource(String source) throws IOException {
@@ -132,7 +133,8 @@ class IndexModelTest {
     /** Makes one change that a user could make in NoKV. The namespace may reject it. */
     private void changeIndex() {
         List<Map.Entry<String, TreePage.Item>> all = tree.items().entrySet().stream()
-                .filter(each -> each.getKey().contains("/") && !created.contains(each.getValue().entry().inode())).toList();
+                .filter(each -> each.getKey().contains("/") && !created.contains(each.getValue().entry().inode()))
+                .toList();
         Map.Entry<String, TreePage.Item> chosen = any(all);
         Entry entry = chosen.getValue().entry();
         String top = chosen.getKey().substring(0, chosen.getKey().indexOf('/') + 1);
@@ -140,8 +142,10 @@ class IndexModelTest {
         long inode = entry.inode();
         FileName fresh = FileName.of("user" + history.size());
         Mutation change = switch (random.nextInt(10)) {
-            case 0 -> new Mutation.SetAttr(MOUNT, inode, 0751, null, null, null, null, null, entry.attributes().ctimeNs());
-            case 1 -> new Mutation.SetAttr(MOUNT, inode, null, null, null, null, null, 7L, entry.attributes().ctimeNs());
+            case 0 ->
+                new Mutation.SetAttr(MOUNT, inode, 0751, null, null, null, null, null, entry.attributes().ctimeNs());
+            case 1 ->
+                new Mutation.SetAttr(MOUNT, inode, null, null, null, null, null, 7L, entry.attributes().ctimeNs());
             case 2 -> Mutation.SetAttr.refresh(MOUNT, inode, null, entry.attributes().facts().after(true, true, false));
             case 3 -> new Mutation.SetXattr(MOUNT, inode, FollowedTree.LABEL, new byte[1], Mutation.XattrMode.ANY);
             case 4 -> new Mutation.Rename(MOUNT, entry.parent(), entry.name(), MOUNT, entry.parent(), fresh,
@@ -167,7 +171,8 @@ class IndexModelTest {
     private ImportReport scan(String source, LoadOptions.Reach reach) {
         return tree.runImport(new ImportOptions(tree.top.resolve(source).toString().getBytes(UTF_8), MOUNT,
                 ("/" + source).getBytes(UTF_8), false,
-                exclusions.getOrDefault(source, List.of()).stream().map(Exclusion::ofPattern).collect(Collectors.toSet()),
+                exclusions.getOrDefault(source, List.of()).stream().map(Exclusion::ofPattern)
+                        .collect(Collectors.toSet()),
                 1 + random.nextInt(20), 2).withDelete(true), reach);
     }
 
@@ -214,7 +219,8 @@ class IndexModelTest {
         if (!report.complete() || !report.retained().isEmpty() || exclusions.containsKey(source)) {
             // A file of a user keeps its directory, and so can be in the way of a file of the source.
             boolean hadFiles = tree.items().entrySet().stream().anyMatch(
-                    each -> each.getKey().startsWith(source + "/") && created.contains(each.getValue().entry().inode()));
+                    each -> each.getKey().startsWith(source + "/")
+                            && created.contains(each.getValue().entry().inode()));
             assertTrue(hadFiles || (report.complete() && report.retained().isEmpty()), story(report));
             if (hadFiles) {
                 removeCreated(source);
@@ -230,9 +236,11 @@ class IndexModelTest {
         String pruned = exclusions.getOrDefault(source, List.of()).stream().map(name -> "-name " + name + " -prune -o ")
                 .collect(Collectors.joining());
         Map<String, String> files = new TreeMap<>();
-        tree.shell("find " + source + " -mindepth 1 " + pruned + "-printf '%p|%y %m %s %T@ %C@ %i %b %u %l|%n\\n'").lines()
+        tree.shell("find " + source + " -mindepth 1 " + pruned + "-printf '%p|%y %m %s %T@ %C@ %i %b %u %l|%n\\n'")
+                .lines()
                 .map(line -> line.split("\\|", -1))
-                .forEach(fields -> files.put(fields[0], fields[1] + (fields[1].startsWith("d") ? "" : " " + fields[2])));
+                .forEach(
+                        fields -> files.put(fields[0], fields[1] + (fields[1].startsWith("d") ? "" : " " + fields[2])));
         return files;
     }
 

@@ -116,7 +116,7 @@ class LocalFollowTest {
 
     private Running start(TargetDirectory target, Watching watching, String events, boolean deletes, Hints hints) {
         Follower follower = new Follower(namespace, target,
-                new Follower.Settings(MOUNT, "/", "file://" + source, events, "f" + followers.size(), 3_600_000,
+                new Follower.Settings(MOUNT, "/", "file://" + source + "/", events, "f" + followers.size(), 3_600_000,
                         LEASE_MILLIS, new LoadOptions(true, deletes, false, 50, 2)),
                 context -> new LocalMirror(options(MOUNT), watching, context, LocalFile.temporarySpace(),
                         new LocalMirror.Host("host", Posix::open, 60_000)),
@@ -504,7 +504,8 @@ class LocalFollowTest {
     void onlyOneFollowerIsActiveAndAReplacedOneCannotWrite() throws Exception {
         namespace.registerMount(MOUNT);
         long token = namespace.sources()
-                .change(MOUNT, ROOT, new SourceChange.Claim("file://" + source, "none", "paused", LEASE_MILLIS)).lease()
+                .change(MOUNT, ROOT, new SourceChange.Claim("file://" + source + "/", "none", "paused", LEASE_MILLIS))
+                .lease()
                 .token();
         Runnable write = () -> CallContext.current().withEra(token).call(() -> namespace
                 .apply(new Mutation.Create(MOUNT, ROOT, FileName.of("stale" + ++imports), NewInode.file(0644)), null));

@@ -63,7 +63,8 @@ class RecordedScansTest {
     /** An ACL that lets uid 1001 read. */
     private static final byte[] ACL = HexFormat.of()
             .parseHex("0200000001000700ffffffff02000500e903000004000000ffffffff10000500ffffffff20000000ffffffff");
-    private static final int MAX_RECORDING_CALLS = 6;
+    /** One of them previews the scan, so that a rejected import changes nothing. A repeated import also compares the digests of each window. */
+    private static final int MAX_RECORDING_CALLS = 7;
 
     @TempDir
     private Path directory;
@@ -123,7 +124,7 @@ class RecordedScansTest {
     void anImportThatDeletesNeverReplacesARunningFollowersSource() throws IOException {
         index(Way.EVENTS, "touch kept; mkdir ../scratch; touch ../scratch/other");
         Path scratch = tree.top.resolveSibling("scratch");
-        NamespaceException error = assertThrows(NamespaceException.class, 
+        NamespaceException error = assertThrows(NamespaceException.class,
                 () -> tree.runImport(scratch, LoadOptions.Reach.REPLACED));
         assertTrue(error.getMessage().contains("a running follower keeps another source"), error::getMessage);
         assertEquals(Set.of("kept"), tree.items().keySet());

@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.ScanStep;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.load.directory.LocalMirror.Watching;
+import io.nokv.load.tree.LoadOptions;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -178,7 +179,7 @@ class ReplacedTopTest {
         scanAsUserOf(TEAM);
         for (String copy : List.of("monday", "tuesday")) {
             tree.shell("mkdir -p ../" + copy + "/project/team");
-            assertTrue(tree.runImport(directory.resolve(copy), true).complete());
+            assertTrue(tree.runImport(directory.resolve(copy), LoadOptions.Reach.REPLACED).complete());
             assertEquals(Set.of(team), tree.granted());
         }
     }

@@ -189,12 +189,12 @@ class SharedRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void anExcludedEntryIsDeletedWithItsFile(Way way) {
-        index(Way.IMPORT, "mkdir d.tmp; touch core.tmp kept.tmp d.tmp/f");
+    @EnumSource(Way.class)
+    void aNewlyExcludedEntryIsDeleted(Way way) {
+        index(Way.IMPORT, "mkdir d.tmp; touch core.tmp kept d.tmp/f");
         tree.excluded = Set.of(Exclusion.ofPattern("*.tmp"));
         index(way, "true");
-        change(way, "rm -r core.tmp d.tmp");
+        assertEquals(Set.of("kept"), tree.items().keySet());
     }
 
     @ParameterizedTest

@@ -27,7 +27,7 @@ record SourcesPage(@Nullable String disabled, long nowMillis, int mounts, List<C
      * @param unread the first paths of the unread directories
      */
     record Card(String mount, String path, String inode, Import.Kind kind, String address, @Nullable Long startedMillis,
-            @Nullable Long scannedMillis,  @Nullable Long unreadDirectories,
+            @Nullable Long scannedMillis, @Nullable Long unreadDirectories,
             List<String> unread,
             @Nullable Long capacityBytes, @Nullable Long freeBytes, @Nullable Boolean maintainsAtime,
             @Nullable Follower follower, String host, @Nullable Long rejectedKeys, @Nullable Long noncurrentBytes) {}
@@ -57,7 +57,7 @@ record SourcesPage(@Nullable String disabled, long nowMillis, int mounts, List<C
         Import scans = source.scans();
         Import.Coverage coverage = scans.coverage();
         return new Card(mount, source.path(), Long.toString(scans.directory()), scans.kind(), scans.address(),
-                time(scans.startedAtMillis()), time(coverage.startedAtMillis()), 
+                time(scans.startedAtMillis()), time(coverage.startedAtMillis()),
                 scans.number() == 0 ? null : coverage.unreadDirectories(),
                 source.unreadPaths().stream().limit(MAX_UNREAD).toList(),
                 known(coverage.capacityBytes()), known(coverage.freeBytes()), source.maintainsAtime(),

@@ -67,7 +67,8 @@ record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write
         String prefix = prefixOf(NativePath.bytes(NativePath.absolute(given)));
         List<String> prefixes = List.of(prefix, prefixOf(source.source()), prefixOf(ImportCommand.realPath(given)));
         String address = ScanOrigin.addressOf(BytePaths.bytes(prefix));
-        return run(LocalOrigin.of(source.source(), host, Posix::open).withAddress(address), prefixes, new LocalParents(source, Posix::open),
+        return run(LocalOrigin.of(source.source(), host, Posix::open).withAddress(address), prefixes,
+                new LocalParents(source, Posix::open),
                 events, new Hints(),
                 context -> new LocalMirror(source, watching, context, write.scratch(),
                         new LocalMirror.Host(ScanOrigin.hostName(), Posix::open, HANG_MILLIS)));
@@ -100,13 +101,15 @@ record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write
                 opened.register(clients);
                 opened.register(new SqsEvents(follow.url(), clients, messages, this::notice));
             }
-            return run(origin, List.of(BytePaths.of(origin.address().getBytes(UTF_8))), TargetDirectory.Parents.NONE, events,
+            return run(origin, List.of(BytePaths.of(origin.address().getBytes(UTF_8))), TargetDirectory.Parents.NONE,
+                    events,
                     messages.hints(),
                     context -> new BucketMirror(objects, context, write.scratch()));
         }
     }
 
-    private int run(ScanOrigin origin, List<String> prefixes, TargetDirectory.Parents parents, Events events, Hints hints,
+    private int run(ScanOrigin origin, List<String> prefixes, TargetDirectory.Parents parents, Events events,
+            Hints hints,
             Function<Mirror.Context, Mirror> mirrors) {
         write.scratch();
         Follower follower = new Follower(namespace,

@@ -230,7 +230,8 @@ public final class ImportCommand implements Callable<Integer> {
     }
 
     /** Returns the target of a directory without {@code --path}, in the form that this option takes. */
-    public static String defaultTarget(Namespace namespace, String mount, String source, boolean samePath, String host) {
+    public static String defaultTarget(Namespace namespace, String mount, String source, boolean samePath,
+            String host) {
         String own = ownPath(ScanOrigin.addressOf(samePath ? absolute(source) : realPath(source)));
         String target = samePath
                 ? own

@@ -27,7 +27,8 @@ final class S3Arguments extends S3Options implements AutoCloseable {
         URI endpoint = settings().withDefaultEndpoint().endpoint();
         return endpoint == null || endpoint.getHost().endsWith(".amazonaws.com")
                 ? "amazonaws.com"
-                : endpoint.getHost().toLowerCase(Locale.ROOT) + (endpoint.getPort() < 0 ? "" : ":" + endpoint.getPort());
+                : endpoint.getHost().toLowerCase(Locale.ROOT)
+                        + (endpoint.getPort() < 0 ? "" : ":" + endpoint.getPort());
     }
 
     /** Returns the connection. The first call loads the AWS SDK. */

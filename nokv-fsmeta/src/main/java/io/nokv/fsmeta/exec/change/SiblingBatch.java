@@ -69,7 +69,8 @@ public final class SiblingBatch {
      * Works like {@link #applyAll} for a user whose rights {@code single} checks. It batches only creates of files. The first one of a batch runs alone, and so
      * checks the right to their directory.
      */
-    public static <S extends Operation> void applyChecked(ChangeSet changes, List<S> steps, List<MutationResult> results,
+    public static <S extends Operation> void applyChecked(ChangeSet changes, List<S> steps,
+            List<MutationResult> results,
             Consumer<? super S> single) {
         for (int from = 0, to = 1; from < steps.size(); from = to++) {
             S first = steps.get(from);

@@ -106,7 +106,8 @@ final class ScanStart {
         // A list has no address that could contradict a file tree or a bucket, so it yields to one.
         List<ImportRecord> obsolete = rows.stream()
                 .filter(row -> row.source().number() != number && (reads.inode(row.source().directory()) == null
-                        || (here.contains(row) && (replaces() || isLoad(row) || (enclosing != null && hasAddress(row))))))
+                        || (here.contains(row)
+                                && (replaces() || isLoad(row) || (enclosing != null && hasAddress(row))))))
                 .toList();
         if (txn != null) {
             obsolete.forEach(row -> txn.delete(ImportRecord.key(reads.mount, row.source().number())));

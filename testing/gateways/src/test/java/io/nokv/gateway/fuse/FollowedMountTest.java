@@ -35,7 +35,8 @@ class FollowedMountTest {
                 NamespaceClient client = server.connect();
                 TestMount _ = TestMount.on(mounted, client, scratch.resolve("blobs"))) {
             CompletableFuture<CapturedRun> follower = CompletableFuture.supplyAsync(
-                    () -> CapturedRun.of("import", mounted.toString(), "--follow", "--mount", INDEX, "--addr",
+                    () -> CapturedRun.of("import", mounted.toString(), "--follow", "--path", "/", "--mount", INDEX,
+                            "--addr",
                             server.grpcAddress()),
                     work -> Thread.ofPlatform().start(work));
             Await.until("the follower",

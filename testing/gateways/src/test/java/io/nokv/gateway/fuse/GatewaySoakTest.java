@@ -97,7 +97,8 @@ class GatewaySoakTest {
         store.namespace.registerMount("index");
         ChildProcess gateway = store.start(STALL_MILLIS, "s3", "--anonymous", "--port", "0", "--addr",
                 database.address());
-        ChildProcess follower = store.start(STALL_MILLIS, "import", source.toString(), "--follow", "--mount", "index",
+        ChildProcess follower = store.start(STALL_MILLIS, "import", source.toString(), "--follow", "--path", "/",
+                "--mount", "index",
                 "--addr", database.address());
         Map<String, ChildProcess> processes = Map.of("mount", store.mount(STALL_MILLIS, database.address()), "gateway",
                 gateway, "follower", follower);

@@ -341,7 +341,8 @@ class RegionScansTest {
     }
 
     private static void importTree(Path source, String mount) {
-        CapturedRun.of("import", source.toString(), "--addr", cluster.gateway().grpcAddress(), "--mount", mount,
+        CapturedRun.of("import", source.toString(), "--path", "/", "--addr", cluster.gateway().grpcAddress(), "--mount",
+                mount,
                 "--path", "/tree", "--delete").expect(0);
     }
 

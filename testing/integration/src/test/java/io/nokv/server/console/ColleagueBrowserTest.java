@@ -299,7 +299,8 @@ class ColleagueBrowserTest {
             for (int i = 0; i < 5; i++) {
                 Files.createDirectory(top.resolve("d" + i));
             }
-            CapturedRun.of("import", top.getParent().toString(), "--mount", "sizes", "--addr", server.grpcAddress(),
+            CapturedRun.of("import", top.getParent().toString(), "--path", "/", "--mount", "sizes", "--addr",
+                    server.grpcAddress(),
                     "--user", "root", "--password-file", directory.resolve("password").toString()).expect(0);
             assumeTrue(Files.size(top) == 4096, "the file system gives directories another size");
             open("root", "space?mount=sizes&path=/top&measure=apparent");
@@ -330,7 +331,8 @@ class ColleagueBrowserTest {
         LocalNamespace namespace = server.database().namespace();
         namespace.registerMount("removed");
         try {
-            CapturedRun.of("import", tree.toString(), "--mount", "removed", "--addr", server.grpcAddress(), "--user",
+            CapturedRun.of("import", tree.toString(), "--path", "/", "--mount", "removed", "--addr",
+                    server.grpcAddress(), "--user",
                     "root", "--password-file",
                     directory.resolve("password").toString()).expect(0);
             namespace.apply(new Mutation.RemoveSubtree("removed", LocalNamespace.ROOT_INODE, FileName.of("team")),

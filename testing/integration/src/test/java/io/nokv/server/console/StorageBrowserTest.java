@@ -338,24 +338,22 @@ class StorageBrowserTest {
     }
 
     @Test
-    void staleEntriesAndUnfinishedScansAreReported() throws Exception {
+    void unfinishedScansAreReported() throws Exception {
         LocalNamespace namespace = server.database().namespace();
         namespace.registerMount("scans");
         Path tree = Files.createDirectory(directory.resolve("renamed"));
-        String[] command = {"import", tree.toString(), "--mount", "scans", "--path", "/stale", "--addr",
+        String[] command = {"import", tree.toString(), "--mount", "scans", "--path", "/scanned", "--addr",
                 server.grpcAddress(), "--user", "root", "--password-file",
                 Files.writeString(directory.resolve("password"), "p").toString()};
         try {
             Files.writeString(tree.resolve("a"), "1");
             CapturedRun.of(command).expect(0);
-            Files.move(tree.resolve("a"), tree.resolve("b"));
-            CapturedRun.of(command).expect(0);
             open("root", "space?mount=scans");
-            browser.await(".complete .warning", "may be too high.1 entry below /stale no longer exists");
+            browser.await(".complete .big", "");
             assertEquals(List.of(), browser.texts(".incomplete"));
             namespace.sources().scan("scans", Namespace.ROOT_INODE,
                     new ScanStep.Begin("s3://b/", Import.Kind.IMPORT, new Sources.Identity(0, 0), false, false, false));
-            open("root", "space?mount=scans&path=/stale");
+            open("root", "space?mount=scans&path=/scanned");
             browser.await(".complete:has(.big .incomplete) .warning", "No scan of / has finished yet");
             open("root", "sources");
             browser.await(".complete .source:has(.incomplete)", "is running, or was interrupted");

@@ -72,7 +72,9 @@ class BucketFollowTest {
 
     private CapturedRun run(Bucket bucket, String... more) {
         return CapturedRun.of(Stream.of(List.of("import", "s3://source/in", "--addr", server.grpcAddress()),
-                bucket.arguments(), List.of(more)).flatMap(List::stream).toArray(String[]::new));
+                bucket.arguments(), List.of(more),
+                List.of(more).contains("--path") ? List.<String>of() : List.of("--path", "/")).flatMap(List::stream)
+                .toArray(String[]::new));
     }
 
     private CompletableFuture<CapturedRun> follow(Bucket bucket, String... more) throws SQLException {

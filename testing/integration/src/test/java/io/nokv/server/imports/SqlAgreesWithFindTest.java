@@ -36,7 +36,7 @@ class SqlAgreesWithFindTest {
         Path source = Files.createDirectory(directory.resolve("source"));
         Path data = directory.resolve("data");
         OddTree.make(source);
-        CapturedRun.of("import", source.toString(), "--data", data.toString()).expect(ExitCode.OK);
+        CapturedRun.of("import", source.toString(), "--path", "/", "--data", data.toString()).expect(ExitCode.OK);
         List<Found> all = OddTree.find(source);
         List<Found> below = all.stream().filter(f -> !f.path().isEmpty()).toList();
         try (Connection connection = DriverManager.getConnection("jdbc:nokv:file:" + data + ";mount=default");

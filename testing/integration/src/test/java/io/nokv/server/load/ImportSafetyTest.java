@@ -94,7 +94,8 @@ class ImportSafetyTest {
 
     private void follow(String... options) {
         follower = CompletableFuture.supplyAsync(
-                () -> target.run("", List.of("import", source.toString(), "--follow", "--delete"), options),
+                () -> target.run("", List.of("import", source.toString(), "--follow", "--delete"),
+                        LoadTarget.atRoot(options)),
                 work -> Thread.ofPlatform().start(work));
         Await.until("the follower",
                 () -> follower.isDone()

@@ -77,7 +77,8 @@ class LoadCommandTest {
     }
 
     private CapturedRun fromS3(String command, String address, String... options) {
-        return run("", Stream.concat(Stream.of(command, address), s3.arguments().stream()).toList(), options);
+        return run("", Stream.concat(Stream.of(command, address), s3.arguments().stream()).toList(),
+                LoadTarget.atRoot(options));
     }
 
     private List<String> tree() {

@@ -97,7 +97,7 @@ class LoadRightsTest {
                 admin.execute("GRANT ALL ON DIRECTORY '/other' TO bob");
                 importAsBob(server, "--path", "/other/tree", "--delete").expect(0);
                 importAsBob(server, "--path", "/home/tree").expect(1);
-                importAsBob(server, "--mount", "new").expect(1);
+                importAsBob(server, "--mount", "new", "--path", "/").expect(1);
                 assertEquals("/other/tree/imported",
                         value(admin, "SELECT string_agg(path, ',') FROM SUBTREE('/') WHERE name = 'imported'"));
             }

@@ -41,7 +41,14 @@ record LoadTarget(LocalServer server, String mount) {
     }
 
     CapturedRun importTree(Path source, String... options) {
-        return run("", List.of("import", source.toString()), options);
+        return run("", List.of("import", source.toString()), atRoot(options));
+    }
+
+    /** Returns the options of an import with the root as its target, unless they name one. */
+    static String[] atRoot(String... options) {
+        return List.of(options).contains("--path") || List.of(options).contains("--same-path")
+                ? options
+                : Stream.concat(Stream.of(options), Stream.of("--path", "/")).toArray(String[]::new);
     }
 
     /** Returns the attributes of all entries by path. The path of a directory ends with a slash. */

@@ -92,8 +92,9 @@ class OwnedTargetsTest {
     private void moveToOtherHost(String tree, String target) {
         Namespace namespace = server.database().namespace();
         long top = namespace.lookupPath("default", target.getBytes(UTF_8), true, 0).inode();
-        namespace.sources().scan("default", top, new ScanStep.Begin("file://other.example" + directory.resolve(tree) + "/",
-                Import.Kind.IMPORT, new Sources.Identity(2, 1), true, true, false));
+        namespace.sources().scan("default", top,
+                new ScanStep.Begin("file://other.example" + directory.resolve(tree) + "/",
+                        Import.Kind.IMPORT, new Sources.Identity(2, 1), true, true, false));
     }
 
     @Test
@@ -160,7 +161,8 @@ class OwnedTargetsTest {
         importTree("a", "--path", "/a");
         sql("UPDATE files SET xattrs = '{\"user.label\": \"x\"}' WHERE name IN ('f', 'gone')");
         Namespace namespace = server.database().namespace();
-        namespace.setQuota("default", namespace.lookupPath("default", "/a/limited".getBytes(UTF_8), true, 0).inode(), 0, 9);
+        namespace.setQuota("default", namespace.lookupPath("default", "/a/limited".getBytes(UTF_8), true, 0).inode(), 0,
+                9);
         assertRejected("cache is excluded.*custom attributes", "a", "--exclude", "cache");
         assertRejected("cache is excluded.*custom attributes", "a", "--exclude", "cache", "--follow");
         assertRejected("limited is excluded.*a quota", "a", "--exclude", "limited");

@@ -3,6 +3,7 @@ package io.nokv.server.load;
 import static io.nokv.server.cli.UserShell.assertContains;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,8 +12,14 @@ import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.ScanExclusions;
 import io.nokv.fsmeta.api.ScanStep;
 import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.fsmeta.record.ImportRecord;
+import io.nokv.fsmeta.record.NumberRecord;
+import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.txn.CommitOutcome;
+import io.nokv.fsmeta.txn.Txn;
 import io.nokv.load.tree.ScanOrigin;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.testing.LocalServer;
@@ -110,6 +117,20 @@ class RealPathsTest {
         sql("CREATE USER ada PASSWORD 'password'");
     }
 
+    /** Records a second source of the root, as release 0.9.0 did. */
+    private void merge(String tree) {
+        long mount = 1;
+        long number = 2;
+        try (Txn txn = server.database().store().begin()) {
+            txn.put(ImportRecord.lastNumberKey(mount), NumberRecord.encode(RowKind.SOURCE, number));
+            txn.put(ImportRecord.key(mount, number), new ImportRecord(
+                    new Import(number, Namespace.ROOT_INODE, "file://" + directory.resolve(tree) + "/",
+                            Import.Kind.IMPORT, 1, Import.Coverage.NONE),
+                    ScanOrigin.hostName(), ScanOrigin.NO_TOP, false, ScanExclusions.NONE, "", "", false).encode());
+            assertInstanceOf(CommitOutcome.Committed.class, txn.commit());
+        }
+    }
+
     private void storeBytes(String path) {
         namespace.transact(List.of(new Mutation.WriteContent("default",
                 namespace.lookupPath("default", path.getBytes(UTF_8), false, 0).inode(),
@@ -119,7 +140,7 @@ class RealPathsTest {
     @Test
     void eachNameHasItsRealPathAndHost() throws Exception {
         shell("mkdir -p a/d b; touch a/d/f 'a/x y' b/g; ln a/d/f a/link; printf 'path\\nlisted\\n' > list.csv");
-        ok("import ./a");
+        ok("import ./a --path /");
         ok("import ./b --path /nested/b");
         ok("load ./list.csv --path /list");
         assertEquals("/d|~/a/d /d/f|~/a/d/f /link|~/a/link /list|null /list/listed|null /nested|null /nested/b|~/b"
@@ -153,7 +174,7 @@ class RealPathsTest {
     @Test
     void aWholeScanReturnsTheAttributesOfAFileThatHasLeftARefreshedDirectory() throws Exception {
         shell("mkdir -p n/{a,b,c}; touch n/a/stays; echo 1 > n/a/f; echo 22 > n/a/g");
-        ok("import ./n");
+        ok("import ./n --path /");
         sql("UPDATE files SET xattrs = '{\"user.keep\": \"x\"}' WHERE name IN ('f', 'g')");
         shell("mv n/a/f n/b/f; mv n/a/g n/c/g");
         ok("import ./n/a --path /a --delete");
@@ -168,11 +189,13 @@ class RealPathsTest {
     void theUnreadEntriesOfAFormerAddressHaveNoRealPath() throws Exception {
         shell("mkdir -p mon/skipped tue/skipped; touch mon/skipped/old tue/skipped/new {mon,tue}/f");
         ok("import ./mon --path /t");
+        // The excluded directory stays for a file whose bytes NoKV stores.
+        storeBytes("/t/skipped/old");
         for (int scan = 0; scan < 2; scan++) {
-            ok("import ./tue --path /t --delete --exclude skipped");
+            ok("import ./tue --path /t --replace --exclude skipped");
             assertEquals("/t/skipped /t/skipped/old", sql(UNKNOWN));
         }
-        ok("import ./tue --path /t --delete");
+        ok("import ./tue --path /t --mirror");
         assertEquals("~/tue/f ~/tue/skipped/new",
                 sql("SELECT source_path FROM files WHERE type = 'FILE' ORDER BY path"));
     }
@@ -180,7 +203,7 @@ class RealPathsTest {
     @Test
     void anEntryThatWasMovedCopiedOrRestoredHasNoRealPathUntilAScanFindsIt() throws Exception {
         shell("mkdir -p a/{d/e,t,c}; touch a/{f,h,d/e/g,t/u,c/v}");
-        ok("import ./a");
+        ok("import ./a --path /");
         String before = sql("SELECT read_version FROM SNAPSHOT_SUBTREE('/')");
         sql("UPDATE files SET xattrs = '{\"user.label\": \"x\"}' WHERE path = '/c/v'");
         sql("UPDATE files SET path = '/f2' WHERE path = '/f'");
@@ -222,7 +245,8 @@ class RealPathsTest {
     @Test
     void theRenamesOfAFollowerKeepRealPathsAndNoLoadDeletesItsTree() throws Exception {
         shell("mkdir -p a/d; touch a/d/f; printf 'path\\nlisted\\n' > list.csv");
-        CompletableFuture<CapturedRun> follower = CompletableFuture.supplyAsync(() -> nokv("import", "./a", "--follow"),
+        CompletableFuture<CapturedRun> follower = CompletableFuture.supplyAsync(
+                () -> nokv("import", "./a", "--path", "/", "--follow"),
                 work -> Thread.ofPlatform().daemon().start(work));
         Await.until("the follower", () -> follower.isDone() || !sql("SELECT 1 FROM nokv.sources").isEmpty());
         sql("SELECT wait_for_source('/')");
@@ -235,7 +259,8 @@ class RealPathsTest {
         assertEquals("file://~/a/", sql("SELECT drop_source('/')"));
         follower.join();
         assertEquals("IMPORT", sql("SELECT kind FROM nokv.imports"));
-        assertContains("replaces the source file://" + directory + "/a/", nokv(load).expect(0).err());
+        assertContains("belongs to the source file://" + directory + "/a/", nokv(load).expect(1).err());
+        ok("load ./list.csv --sync --replace --format csv");
         assertEquals("/listed", sql(FILES));
     }
 
@@ -253,7 +278,7 @@ class RealPathsTest {
         assertFails("has no source", "ada", "SELECT drop_source('/a/team', true)");
         assertThrows(SQLException.class, () -> sql("ada", "SELECT drop_source('/b', true)"));
         assertEquals("/a/team/f /b/g", sql(FILES));
-        assertContains("pass --path", nokv(login("ada", "import", "./b")).expect(1).err());
+        assertContains("pass --path", nokv(login("ada", "import", "./b", "--path", "/")).expect(1).err());
         nokv(login("root", "import", "./a", "--same-path")).expect(0);
         sql("GRANT ALL ON DIRECTORY '~/a/team' TO ada");
         nokv(login("ada", "import", "./a/team", "--same-path")).expect(0);
@@ -270,7 +295,8 @@ class RealPathsTest {
         sql("UPDATE files SET path = '~/a/new' WHERE path = '~/a/old'");
         sql("UPDATE files SET path = '~/a/team/g2' WHERE path = '~/a/team/g'");
         assertEquals("~/a/new/deep/h|null|f ~/a/team/d/f|~/a/team/d/f|f ~/a/team/g2|null|f"
-                + " ~/a/team/inner/merged|~/b/merged|t", sql("ada",
+                + " ~/a/team/inner/merged|~/b/merged|t",
+                sql("ada",
                         "SELECT path, source_path, source_host IS NOT NULL FROM files WHERE type = 'FILE' ORDER BY 1"));
         assertEquals("~/a/team/d ~/a/team/d/f",
                 sql("ada", "SELECT path FROM files WHERE source_path LIKE '~/a/%/d%' ORDER BY 1"));
@@ -332,7 +358,7 @@ class RealPathsTest {
     @Test
     void aScanOfASubdirectoryReplacesOnlyItsUnreadDirectories() throws Exception {
         shell("mkdir -p a/{sub,subway}");
-        ok("import ./a");
+        ok("import ./a --path /");
         namespace.sources().scan("default", Namespace.ROOT_INODE,
                 new ScanStep.Finish(1, Import.Coverage.NONE.withUnread(3, List.of("sub/x", "subway/y"))));
         ok("import ./a/sub --path /sub");
@@ -343,8 +369,9 @@ class RealPathsTest {
     @Test
     void droppingASourceSparesStoredBytesAndOtherSources() throws Exception {
         shell("mkdir -p a/{both,deep/er,mixed} b/both c; touch a/{both/a,deep/er/f,mixed/{stored,plain}} b/both/b c/c; ln a/both/a a/link");
-        ok("import ./a");
-        ok("import ./b");
+        ok("import ./a --path /");
+        merge("b");
+        ok("import ./b --path /");
         ok("import ./c --path /c");
         storeBytes("/mixed/stored");
         sql("INSERT INTO files (path) VALUES ('/by-hand')");
@@ -377,7 +404,7 @@ class RealPathsTest {
     @Test
     void aPurgeListHasRealPaths() throws Exception {
         shell("mkdir -p a/no-such-top; touch -d 2001-01-01 a/no-such-top/f");
-        ok("import ./a");
+        ok("import ./a --path /");
         for (String column : List.of("source_path", "path")) {
             Path list = Files.writeString(directory.resolve("purge.tsv"),
                     column + "\tsource_inode\tsize\tmtime_ns\tsource_ctime_ns\n"
@@ -410,7 +437,7 @@ class RealPathsTest {
     @Test
     void aSuspendedGrantIsListedAndExplained() throws Exception {
         shell("mkdir -p a/out; touch a/out/old");
-        ok("import ./a");
+        ok("import ./a --path /");
         createUsers();
         sql("GRANT SELECT ON DIRECTORY '/out' TO ada");
         shell("mv a/out gone; mkdir a/out");

@@ -2,7 +2,6 @@ package io.nokv.server.load;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -83,7 +82,7 @@ class ScanInvariantsTest {
     }
 
     private String importTree(String tree, String... options) {
-        return nokv("import", tree, options).expect(0).out();
+        return nokv("import", tree, LoadTarget.atRoot(options)).expect(0).out();
     }
 
     /** Imports without a login, which the command would need once the database has users. */
@@ -93,7 +92,7 @@ class ScanInvariantsTest {
     }
 
     private void follow(String tree) throws SQLException {
-        follower = CompletableFuture.supplyAsync(() -> nokv("import", tree, "--follow", "--delete"),
+        follower = CompletableFuture.supplyAsync(() -> nokv("import", tree, "--path", "/", "--follow", "--delete"),
                 work -> Thread.ofPlatform().daemon().start(work));
         Await.until("the follower", () -> follower.isDone() || !sql("SELECT 1 FROM nokv.sources").isEmpty());
         sql("SELECT wait_for_source('/')");
@@ -138,21 +137,17 @@ class ScanInvariantsTest {
     }
 
     @Test
-    void anImportDeletesOnlyWhatItHasImported() throws Exception {
-        shell("mkdir -p a/both b/both c; touch a/a1 a/a2 a/both/a b/b1 b/both/b c/c");
+    void anImportKeepsPushedFilesAndNestedSourcesUnlessItMirrors() throws Exception {
+        shell("mkdir -p a/d c; touch a/a1 a/a2 a/d/a c/c");
         importTree("a");
         push("/datasets/numbers");
-        importTree("b");
         importTree("c", "--path", "/nested/c", "--delete");
         sql("INSERT INTO files (path) VALUES ('/by-hand')");
-        shell("rm -r a/a1 a/both");
+        shell("rm -r a/a1 a/d");
         String summary = importTree("a", "--delete");
-        assertEquals("/a2 /b1 /both/b /datasets/numbers/_SUCCESS /datasets/numbers/train.csv /nested/c/c", sql(FILES));
+        assertEquals("/a2 /datasets/numbers/_SUCCESS /datasets/numbers/train.csv /nested/c/c", sql(FILES));
         assertTrue(summary.contains("pass --mirror"), summary);
-        shell("rm b/b1");
-        importTree("b", "--delete");
-        assertEquals("/a2 /both/b /datasets/numbers/_SUCCESS /datasets/numbers/train.csv /nested/c/c", sql(FILES));
-        assertEquals("/|IMPORT|1 /|IMPORT|2 /nested/c|IMPORT|1",
+        assertEquals("/|IMPORT|1 /nested/c|IMPORT|1",
                 sql("SELECT path, kind, entries FROM nokv.imports ORDER BY address"));
         assertEquals("", sql("SELECT * FROM nokv.sources"));
 
@@ -182,7 +177,7 @@ class ScanInvariantsTest {
         importTree("monday");
         importTree("monday", "--delete");
         assertEquals("/m /sub/m", sql(FILES));
-        importTree("tuesday", "--delete");
+        importTree("tuesday", "--replace");
         assertEquals("/sub/t /sub/u /t", sql(FILES));
 
         shell("mv tuesday moved; touch moved/sub/new; printf 'path,label\\nt,x\\n' > labels.csv");
@@ -215,14 +210,11 @@ class ScanInvariantsTest {
     }
 
     @Test
-    void anImportThatDoesNotDeleteReportsStaleEntries() throws Exception {
-        shell("mkdir -p a/old; truncate -s 1G a/old/f");
-        assertFalse(importTree("a").contains("stale"));
-        shell("mv a/old a/new");
-        String summary = importTree("a");
-        assertTrue(summary.matches("(?s).*\n2 stale entries of 1,073,7\\S+ bytes .* pass --delete .*"), summary);
-        assertEquals("2", sql("SELECT stale_entries FROM nokv.imports"));
-        assertFalse(importTree("a", "--delete").contains("stale"));
+    void theRecordShowsWhetherAnImportHasDeleted() throws Exception {
+        shell("mkdir -p a/old");
+        importTree("a", "--no-delete");
+        assertEquals("null", sql("SELECT stale_entries FROM nokv.imports"));
+        importTree("a");
         assertEquals("0|t", sql("SELECT stale_entries, capacity_bytes >= free_bytes FROM nokv.imports"));
     }
 
@@ -361,7 +353,7 @@ class ScanInvariantsTest {
     void aRestoredBackupHasTheFacts() throws Exception {
         shell("mkdir -p a/out b; touch a/f b/g");
         importTree("a");
-        importTree("b");
+        importTree("b", "--path", "/b");
         sql("UPDATE files SET xattrs = jsonb_build_object('user.label', 'kept') WHERE name = 'f'");
         createUsers();
         sql("GRANT SELECT ON DIRECTORY '/out' TO ada");
@@ -377,7 +369,7 @@ class ScanInvariantsTest {
         assertEquals("ada", sql("SELECT grantee FROM GRANTS() WHERE suspended"));
         shell("rmdir a/out; mv f out a");
         importDeleting("a");
-        assertEquals("/f /g", sql(FILES));
+        assertEquals("/b/g /f", sql(FILES));
         assertEquals("/out|f", sql("SELECT name, suspended FROM GRANTS() WHERE kind = 'DIRECTORY'"));
         assertEquals("kept", sql("SELECT xattrs ->> 'user.label' FROM files WHERE name = 'f'"));
     }

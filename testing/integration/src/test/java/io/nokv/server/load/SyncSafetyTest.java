@@ -71,7 +71,7 @@ class SyncSafetyTest {
     }
 
     private CapturedRun importSource(String... options) {
-        return run("", "import", source.toString(), options);
+        return run("", "import", source.toString(), LoadTarget.atRoot(options));
     }
 
     private long inode(String path) {

@@ -2,9 +2,11 @@ package io.nokv.server.releases;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
+import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.gateway.s3.S3Server;
@@ -21,7 +23,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A workload of the current clients in rounds. Each round indexes a directory, versions a dataset and serves a file. */
+/** A workload of the current clients in rounds. Each round indexes a directory, versions a dataset and serves a file. A server of 0.9.0 gets its own import. */
 final class ThreeJobs {
     private final Path directory;
     private int rounds;
@@ -45,6 +47,12 @@ final class ThreeJobs {
         return ReleasedDefinitions.run("jdbc:nokv://" + server.address("jdbc") + "/" + mount, List.of(statements));
     }
 
+    private static boolean isCurrent(ChildProcess server) {
+        try (NamespaceClient client = NamespaceClient.connect(optionsFor(server.address("grpc")))) {
+            return client.capabilities().contains(Capability.OWNED_TARGETS);
+        }
+    }
+
     private static String content(int round) {
         return ("round " + round + "\n").repeat(1_000 * round);
     }
@@ -61,7 +69,15 @@ final class ThreeJobs {
         }
         Path folder = Files.createDirectories(directory.resolve("folder"));
         Files.writeString(folder.resolve("part-" + round), content(round));
-        nokv(server, "import", folder.toString(), "--mount", "indexed").expect(0);
+        String[] command = {"import", folder.toString(), "--path", "/", "--mount", "indexed"};
+        if (isCurrent(server)) {
+            nokv(server, command).expect(0);
+        } else {
+            assertTrue(nokv(server, command).expect(1).err().contains("upgrade the server to release 0.10.0"));
+            ChildProcess.run(UpgradedServers.previous().command(
+                    Stream.concat(Stream.of(command), Stream.of("--addr", server.address("grpc")))
+                            .toArray(String[]::new)));
+        }
         sql(server, "indexed",
                 "CREATE TABLE sizes" + round + " (path text PRIMARY KEY CHECK (path ~ '^/part'), size bigint)",
                 "INSERT INTO sizes" + round + " SELECT path, size FROM files WHERE path LIKE '/part-%'",
