@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param handle a hash of a directory's file handle, or 0 if unknown
  * @param isMapped whether the mount's identity map leads from the source's inode to this entry
  * @param source the {@linkplain Import#number number} of the source that owns the entry, or 0
- * @param isShared whether a directory may contain the entries of other sources
+ * @param isShared whether a directory may contain the entries of other sources, or a file has had names in several sources
  * @param merged the directories that other sources last had at this entry; empty unless it is shared
  * @param isUnconfirmed whether the entry was renamed, linked or restored in NoKV since a scan last found it at its path, or is a
  *        directory that no scan has read at the current address of its source

@@ -102,6 +102,11 @@ public record ImportRecord(Import source, String host, Sources.Identity top, boo
                 exclusions, alias, instance, isPruned);
     }
 
+    /** Returns the row after a scan of a subdirectory that does not delete. */
+    public ImportRecord accumulated() {
+        return new ImportRecord(source, host, top, takesOver, exclusions, alias, instance, false);
+    }
+
     /** Returns the address and the alias. */
     public List<String> addresses() {
         return alias.isEmpty() ? List.of(source.address()) : List.of(source.address(), alias);

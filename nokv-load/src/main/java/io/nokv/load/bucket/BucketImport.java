@@ -78,7 +78,7 @@ public final class BucketImport {
         ScanStatus.Owners owners = newScan(existing).preview();
         boolean isGuarded = options.deletesByDefault() && lossCheck == LossCheck.NONE;
         // The first import of a source has nothing to delete, and so can be written in chunks.
-        isFirst = isGuarded && (owners.own() == 0 || isUnfinished(owners, mount, existing));
+        isFirst = isGuarded && owners.joint().isEmpty() && (owners.own() == 0 || isUnfinished(owners, mount, existing));
         String startAfter = checkpoint(existing.progress());
         try (ParallelListing listing = objects.list(startAfter)) {
             List<BucketListing.Item> first = listing.next();

@@ -96,7 +96,7 @@ record ImportStart(Namespace namespace, TargetDirectory target, ImportOptions op
     /** Rejects an empty source whose target has its entries, because its file system may not be mounted. */
     void requireEntries(Plan plan) {
         try (Posix.Directory top = posix.openDirectory(options.source(), true)) {
-            if (top.names(0) != null) {
+            if (MissingMounts.isEmpty(top, options, new byte[0])) {
                 target.requireNoEntriesOf(plan.owners, NameEscapes.escape(options.source()));
             }
         }

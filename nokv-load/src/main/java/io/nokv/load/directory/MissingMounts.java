@@ -7,6 +7,9 @@ import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.EntryField;
 import io.nokv.load.tree.PathEntry;
+import io.nokv.load.tree.TargetDirectory;
+import io.nokv.load.tree.TreePaths;
+import java.util.List;
 import java.util.function.Predicate;
 
 /**
@@ -15,6 +18,8 @@ import java.util.function.Predicate;
  * @param emptiness tests whether a directory of the source is empty
  */
 record MissingMounts(Namespace namespace, LocalEntries entries, Predicate<PathEntry> emptiness) {
+    private static final int MAX_BYTES_OF_IGNORED_NAMES = 1_024;
+
     /** Returns whether the stored directory is a mount point, and the source now has no file system there, or another one that is empty. */
     boolean isMissing(PathEntry entry, Attributes stored, boolean wasMountPoint) {
         // Earlier releases recorded a Btrfs subvolume as a mount point.
@@ -40,11 +45,18 @@ record MissingMounts(Namespace namespace, LocalEntries entries, Predicate<PathEn
 
     static boolean isEmpty(Posix posix, LocalEntries entries, PathEntry entry) {
         try (Posix.Directory directory = posix.openDirectory(entries.localPath(entry.path), entry.path.length == 0)) {
-            return directory.names(0) != null;
+            return isEmpty(directory, entries.options(), entry.path);
         } catch (PosixException _) {
             // The scan reports a directory that cannot be listed, and deletes nothing in it.
             return false;
         }
+    }
+
+    /** Returns whether a directory has only what a new file system may have: {@code lost+found}, and a few excluded names such as {@code .snapshot}. */
+    static boolean isEmpty(Posix.Directory directory, ImportOptions options, byte[] path) {
+        List<byte[]> names = directory.names(MAX_BYTES_OF_IGNORED_NAMES);
+        return names != null && names.stream().allMatch(name -> BytePaths.of(name).equals(TargetDirectory.LOST_AND_FOUND)
+                || options.excludes(TreePaths.join(path, name), directory.status(name)));
     }
 
     static String message(String shownPath) {

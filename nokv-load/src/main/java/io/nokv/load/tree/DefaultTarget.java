@@ -24,20 +24,11 @@ public record DefaultTarget(Namespace namespace, String mount, ScanOrigin origin
      * @throws NamespaceException INVALID_ARGUMENT if the source has several targets, and none is its own path
      */
     public String find(String ownPath) {
-        TreeMap<Integer, SortedSet<String>> byDistance = new TreeMap<>();
-        for (Import source : sources()) {
-            String address = ScanOrigin.withoutHost(source.address());
-            for (String own : List.of(origin.address(), origin.alias())) {
-                if (source.kind() != Import.Kind.LOAD && address.endsWith("/") && own.startsWith(address)
-                        && isContinued(source, own.equals(address) ? origin : originOf(address))) {
-                    String below = own.substring(address.length());
-                    pathOf(source.directory()).ifPresent(target -> byDistance
-                            .computeIfAbsent(below.length(), _ -> new TreeSet<>())
-                            .add((target + "/" + below).replaceFirst("(?<=.)/$", "")));
-                }
-            }
+        List<Import> sources = sources();
+        SortedSet<String> targets = nearestTargets(sources, origin.address());
+        if (targets.isEmpty()) {
+            targets = nearestTargets(sources, origin.alias());
         }
-        SortedSet<String> targets = byDistance.isEmpty() ? new TreeSet<>() : byDistance.firstEntry().getValue();
         if (targets.isEmpty() || targets.contains(ownPath)) {
             return ownPath;
         } else if (targets.size() > 1) {
@@ -45,6 +36,24 @@ public record DefaultTarget(Namespace namespace, String mount, ScanOrigin origin
                     + String.join(" and in ", targets) + "; choose one with --path");
         }
         return targets.getFirst();
+    }
+
+    /** Returns the places of the scan in the nearest sources at or above one of its addresses. */
+    private SortedSet<String> nearestTargets(List<Import> sources, String own) {
+        TreeMap<Integer, SortedSet<String>> byDistance = new TreeMap<>();
+        for (Import source : sources) {
+            String address = ScanOrigin.withoutHost(source.address());
+            if (source.kind() == Import.Kind.LOAD || !address.endsWith("/") || !own.startsWith(address)) {
+                continue;
+            }
+            String below = own.substring(address.length());
+            // A symlink inside a source leads to another place, or out of the source.
+            if (origin.address().endsWith("/" + below) && isContinued(source, below.isEmpty() ? origin : originOf(address))) {
+                pathOf(source.directory()).ifPresent(target -> byDistance.computeIfAbsent(below.length(), _ -> new TreeSet<>())
+                        .add((target + "/" + below).replaceFirst("(?<=.)/$", "")));
+            }
+        }
+        return byDistance.isEmpty() ? new TreeSet<>() : byDistance.firstEntry().getValue();
     }
 
     private List<Import> sources() {

@@ -1,11 +1,11 @@
 package io.nokv.load.tree;
 
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileType;
-import io.nokv.fsmeta.api.SourceFacts;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -111,8 +111,8 @@ record ProtectedEntries(WriteContext context, boolean areExcluded) {
         Set<Long> kept = new HashSet<>();
         List<Entry> files = new ArrayList<>();
         for (Entry entry : entries) {
-            SourceFacts facts = entry.attributes().facts();
-            if (areAbsent ? context.scan().mustKeep(facts, areExcluded) : context.scan().isForeign(facts)) {
+            Attributes stored = entry.attributes();
+            if (areAbsent ? context.scan().mustKeep(stored, areExcluded) : context.scan().isForeign(stored.facts())) {
                 kept.add(entry.inode());
             } else if (entry.attributes().type() == FileType.FILE) {
                 files.add(entry);

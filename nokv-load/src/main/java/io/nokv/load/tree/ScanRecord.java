@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -66,6 +67,10 @@ public final class ScanRecord {
     private volatile List<Import> neighbors = List.of();
     /** The targets of the different sources among them. */
     private volatile Set<Long> foreignTargets = Set.of();
+    /** The numbers of the earlier imports of subdirectories, by their targets. */
+    private volatile Map<Long, Long> parts = Map.of();
+    /** The targets of those that this scan has entered, by their numbers. The scan takes over their entries, and drops them when it is complete. */
+    private final Map<Long, Long> absorbed = new ConcurrentHashMap<>();
     /** The directories that suspended grants wait for, by their inode numbers in the source. */
     private volatile Map<Long, List<ScanStatus.Awaited>> awaited = Map.of();
     private final AtomicBoolean hasChanges = new AtomicBoolean();
@@ -135,6 +140,14 @@ public final class ScanRecord {
         return !foreignTargets.isEmpty() && foreignTargets.contains(directory);
     }
 
+    /** Notes that the scan reads all of a stored directory. Call it before the directory's entries are written. */
+    void enter(long directory) {
+        Long part = parts.isEmpty() ? null : parts.get(directory);
+        if (part != null) {
+            absorbed.put(part, directory);
+        }
+    }
+
     /** Returns the time at which the last finished scan of an import's source started, or 0 if there is none. */
     public long lastScanMillis() {
         return lastScanMillis;
@@ -200,6 +213,11 @@ public final class ScanRecord {
         foreignTargets = neighbors.stream()
                 .filter(source -> protectsEntries() && known.separate().contains(source.number()))
                 .map(Import::directory).collect(Collectors.toSet());
+        absorbed.clear();
+        parts = neighbors.stream()
+                .filter(source -> source.kind() == Import.Kind.IMPORT && known.enclosing() == null
+                        && !known.history().isMerged() && known.joint().contains(source.number()))
+                .collect(Collectors.toMap(Import::directory, Import::number, Math::max));
         List<Import> own = sources.stream().filter(source -> source.number() == known.own()).toList();
         lastScanMillis = own.stream().mapToLong(source -> source.coverage().startedAtMillis()).max().orElse(0);
         // A user who sees only a subdirectory receives the enclosing source as its row, with a hidden address.
@@ -310,16 +328,25 @@ public final class ScanRecord {
     }
 
     /** Returns whether the origin of an entry keeps the scan from deleting it, although the source lacks or excludes it. */
-    boolean mustKeep(SourceFacts facts, boolean isExcluded) {
+    boolean mustKeep(Attributes stored, boolean isExcluded) {
         ScanStatus.Owners known = owners;
+        SourceFacts facts = stored.facts();
         if (known == null || (facts.source() != 0 && facts.source() == known.own())) {
             return false;
         } else if (facts.source() != 0 && known.joint().contains(facts.source())) {
             // The other scans of the same tree have their own exclusions.
-            return isExcluded;
+            return isExcluded && !absorbed.containsKey(facts.source());
+        } else if (known.history().isMerged()) {
+            return true;
+        } else if (stored.isDirectory() ? isParentOfTarget(facts) : facts.isShared()) {
+            return false;
         }
-        return isForeign(facts) || known.history().isMerged()
-                || (settings.options.reach() == LoadOptions.Reach.OWN && !isLinked(facts, known));
+        return isForeign(facts) || (settings.options.reach() == LoadOptions.Reach.OWN && !isLinked(facts, known));
+    }
+
+    /** Returns whether an import has created a directory as a parent of its target. Such a directory has no fact but its identity. */
+    static boolean isParentOfTarget(SourceFacts directory) {
+        return directory.source() == 0 && directory.inode() != 0 && directory.allocatedBytes() == SourceFacts.UNKNOWN;
     }
 
     /** Returns whether the scan deletes the stored entries that it excludes. The exclusions of a refresh do not apply to its whole source. */
@@ -340,10 +367,13 @@ public final class ScanRecord {
                 ? stored
                 : stored.withUnconfirmed(staysUnconfirmed(stored));
         if (known == null || known.own() == 0 || facts.source() == known.own()
-                || known.joint().contains(facts.source())
-                || (isLinked(facts, known) && known.isSeparate(facts.source()))) {
+                || (known.joint().contains(facts.source()) && !absorbed.containsKey(facts.source()))) {
             return facts;
-        } else if (protectsEntries() && isForeign(facts)) {
+        } else if (isLinked(facts, known) && !absorbed.containsKey(facts.source()) && (known.isSeparate(facts.source())
+                || neighbors.stream().anyMatch(each -> each.number() == stored.source()))) {
+            // The mark outlasts the link count, which the other source lowers before this one has deleted its name.
+            return settings.kind == Import.Kind.LOAD ? facts : facts.withSource(facts.source(), true);
+        } else if (protectsEntries() && isForeign(facts) && (isDirectory || !facts.isShared())) {
             return facts.withSource(settings.kind == Import.Kind.LOAD ? facts.source() : known.own(), isDirectory);
         }
         return facts.withSource(known.own(), facts.isShared());
@@ -455,8 +485,12 @@ public final class ScanRecord {
     public void finish(long entries, boolean isPruned, FileSystems.Space space, SourceHealth.AccessTimes accessTimes) {
         settleGrants();
         if (ownsRow) {
-            send(new ScanStep.Finish(number(),
-                    coverage.result(entries, isPruned ? 0 : Import.Coverage.UNKNOWN, space, accessTimes)));
+            Import.Coverage result = coverage.result(entries, isPruned ? 0 : Import.Coverage.UNKNOWN, space, accessTimes);
+            send(new ScanStep.Finish(number(), result));
+            if (isPruned && result.unreadDirectories() == 0) {
+                absorbed.forEach((part, directory) -> TreeWriter.RETRIES.call(requireNonNull(namespace),
+                        target -> target.sources().scan(mount, directory, new ScanStep.Drop(part))));
+            }
         }
     }
 }

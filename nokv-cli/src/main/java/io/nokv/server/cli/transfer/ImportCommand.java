@@ -237,9 +237,7 @@ public final class ImportCommand implements Callable<Integer> {
                 ? own
                 : new DefaultTarget(namespace, mount, LocalOrigin.of(NativePath.bytes(source), host, Posix::open))
                         .find(own);
-        if (target.equals(own)) {
-            requireNoSymlink(namespace, mount, own);
-        }
+        requireNoSymlink(namespace, mount, target);
         return target;
     }
 
@@ -262,7 +260,7 @@ public final class ImportCommand implements Callable<Integer> {
     private static void requireNoSymlink(Namespace namespace, String mount, String target) {
         for (String at = target; at.length() > 1; at = at.substring(0, at.lastIndexOf('/'))) {
             if (isSymlink(namespace, mount, at)) {
-                throw new CommandFailure(ExitCode.FAILED, "cannot import " + target + " at its own path, because " + at
+                throw new CommandFailure(ExitCode.FAILED, "cannot import into " + target + ", because " + at
                         + " is a symlink in the index; import the directory that realpath prints, or the parent of the symlink");
             }
         }

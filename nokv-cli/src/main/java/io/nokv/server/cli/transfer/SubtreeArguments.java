@@ -55,7 +55,7 @@ final class SubtreeArguments {
                     .filter(each -> (path == null && given.contains("/")) || Files.exists(Path.of(each))).toList();
             existing.forEach(each -> rules.add(aliasesOf(each)));
             if (!given.contains("/") && !Set.of("", ".", "..").contains(given)) {
-                rules.add(patternOf("--exclude", given));
+                rules.add(patternOf("--exclude", given + "/"));
             } else if (existing.isEmpty()) {
                 warnings.accept("the excluded directory " + Path.of(directory).toAbsolutePath() + " does not exist");
             }

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec.scan;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.fsmeta.api.Import;
+import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.ScanExclusions;
@@ -107,7 +108,7 @@ final class ScanStart {
         List<ImportRecord> obsolete = rows.stream()
                 .filter(row -> row.source().number() != number && (reads.inode(row.source().directory()) == null
                         || (here.contains(row)
-                                && (replaces() || isLoad(row) || (enclosing != null && hasAddress(row))))))
+                                && (replaces() || isLoad(row)))))
                 .toList();
         if (txn != null) {
             obsolete.forEach(row -> txn.delete(ImportRecord.key(reads.mount, row.source().number())));
@@ -117,12 +118,17 @@ final class ScanStart {
             }
             if (enclosing == null) {
                 txn.put(ImportRecord.key(reads.mount, number), own.encode());
+            } else if (enclosing.isPruned() && !begin.deletes()) {
+                txn.put(ImportRecord.key(reads.mount, number), enclosing.accumulated().encode());
             }
         }
         Predicate<ImportRecord> isOther = row -> row.source().number() != number && !obsolete.contains(row);
+        // The scan also deletes the entries of earlier imports of its subdirectories.
+        List<ImportRecord> parts = rows.stream().filter(row -> isOther.test(row) && !isLoad(row) && isBelow(row) && isPartOf(row, own)).toList();
         return owners(own, Math.max(last, number), isOther, enclosing,
-                new ScanStatus.History(continued != null && !continued.isPruned(),
-                        enclosing == null && old != null && excludesMoreThan(old.exclusions()),
+                new ScanStatus.History(
+                        (continued != null && !continued.isPruned()) || parts.stream().anyMatch(row -> !row.isPruned()),
+                        enclosing == null && (old == null ? parts.stream() : Stream.of(old)).anyMatch(row -> excludesMoreThan(row.exclusions())),
                         here.stream().anyMatch(isOther)));
     }
 
@@ -173,7 +179,7 @@ final class ScanStart {
 
     private NamespaceException occupied(String cause, String furtherRemedy) {
         return new NamespaceException(Reason.ALREADY_EXISTS, "cannot " + (isLoad() ? "load " : "import ")
-                + describe(scan) + ", because the target directory " + cause
+                + describe(scan) + ", because the target directory " + NameEscapes.escape(reads.pathOf(top)) + " " + cause
                 + "; choose another directory with --path, or pass --replace to delete the entries of that source"
                 + furtherRemedy);
     }
@@ -204,14 +210,18 @@ final class ScanStart {
         }
     }
 
-    /** Returns the source above the directory that has the same files there, or null. It absorbs an earlier record of just this subdirectory. */
+    /** Returns the source above the directory that has the same files there, or null. An earlier record of this subdirectory comes first. */
     private @Nullable ImportRecord enclosing(@Nullable ImportRecord old) {
-        if (begin.kind() != Import.Kind.IMPORT || begin.standsAlone()
-                || (old != null && (!hasAddress(old) || reads.view.get(SourceRecord.key(reads.mount, top)) != null))) {
+        if (begin.kind() != Import.Kind.IMPORT || begin.standsAlone() || old != null) {
             return null;
         }
         return rows.stream().filter(row -> isOuter(row) && isPartOf(scan, row))
                 .max(Comparator.comparingInt(row -> reads.pathOf(row.source().directory()).length)).orElse(null);
+    }
+
+    private boolean isBelow(ImportRecord row) {
+        long directory = row.source().directory();
+        return directory != top && reads.inode(directory) != null && OwnedInventory.isAtOrBelow(reads, directory, top);
     }
 
     /** Returns whether a source is an import or a follower of a directory above the target. */

@@ -274,4 +274,75 @@ class OwnedTargetsTest {
         assertEquals("/f /planned", files());
         assertTrue(nokv("load", "labels.csv", "--sync", "--delete").expect(1).err().contains("--replace"));
     }
+
+    @Test
+    void aLinkIsDeletedAfterTheOtherSourceHasSeenItGo() throws Exception {
+        shell("mkdir -p cache env/x; touch cache/stays env/stays; echo 1 > cache/f; ln cache/f env/x/f");
+        importTree("cache", directory.resolve("env").toString());
+        shell("rm -r env/x");
+        importTree("cache");
+        shell("rm cache/f");
+        importTree("cache", directory.resolve("env").toString());
+        assertEquals("cache/stays env/stays", files());
+    }
+
+    @Test
+    void theImportOfATreeTakesOverAnEarlierImportOfItsSubdirectory() throws Exception {
+        shell("mkdir -p d/a/.snapshot; touch d/a/{f,g,h,.snapshot/f}");
+        importTree("d/a");
+        importTree("d", "--exclude", ".snapshot");
+        assertEquals("d/a/f d/a/g d/a/h", files());
+        assertEquals("d", sql("SELECT path FROM nokv.imports"));
+        shell("rm d/a/f");
+        importTree("d/a");
+        importTree("d", "--exclude-pattern", "{.snapshot,g}*");
+        assertEquals("d/a/h", files());
+    }
+
+    @Test
+    void theParentsThatARefreshHasCreatedAreDeleted() throws Exception {
+        shell("mkdir d; touch d/stays");
+        importTree("d", "--path", "/");
+        shell("mkdir -p d/p/q; touch d/p/q/f");
+        importTree("d/p/q");
+        shell("rm -r d/p");
+        importTree("d");
+        assertEquals("/stays", sql("SELECT path FROM files"));
+    }
+
+    @Test
+    void aSymlinkInsideASourceStandsForItsDirectory() throws Exception {
+        shell("mkdir -p d/run{1,2} o; touch d/run1/f o/h; ln -s run1 d/c; ln -s $PWD/o d/out");
+        importTree("d");
+        shell("ln -sfn run2 d/c; touch d/run2/g");
+        importTree("d/c");
+        importTree("d/out");
+        assertEquals("d/run1/f d/run2/g o/h", files());
+    }
+
+    @Test
+    void theGuardsCoverTheImportsOfSubdirectories() throws Exception {
+        shell("mkdir -p d/a; touch d/a/{f,g,h}");
+        importTree("d/a", "--no-delete");
+        sql("UPDATE files SET xattrs = '{\"user.label\": \"x\"}' WHERE name IN ('f', 'g')");
+        shell("mv d/a away");
+        assertRejected("is empty, but its index is not", "d");
+        shell("mv away d/a; rm d/a/f");
+        assertRejected("f is no longer in the source", "d");
+        importTree("d", "--delete");
+        shell("rm d/a/g");
+        importTree("d/a", "--no-delete");
+        assertRejected("g is no longer in the source", "d");
+    }
+
+    @Test
+    void aNewFileSystemCountsAsEmpty() throws Exception {
+        shell("mkdir -p d/{lost+found,.snapshot}");
+        for (String script : List.of("true", "true", "touch d/f")) {
+            shell(script);
+            importTree("d", "--exclude", ".snapshot");
+        }
+        shell("rm d/f");
+        assertRejected("is empty, but its index is not", "d", "--exclude", ".snapshot");
+    }
 }
