@@ -85,7 +85,7 @@ public final class BucketImport {
             if (startAfter == null && first == null && !source.key().isEmpty()) {
                 throw new InputException("there is no object below " + source + "; check the prefix");
             } else if (startAfter == null && first == null && isGuarded) {
-                existing.requireNoEntriesOf(owners, source.toString());
+                existing.requireNoEntriesOf(owners, source.toString(), List.of());
             }
             if (isGuarded && !isFirst && owners.history().hasAccumulated()) {
                 BucketImport rehearsal = new BucketImport(objects, namespace, options.asDryRun(), new LoadCounters(),

@@ -47,6 +47,7 @@ final class DirectorySource implements TreeSource {
     /** The mount points without their file systems, which the writer's threads find. */
     private final Set<String> unmounted = ConcurrentHashMap.newKeySet();
     private volatile boolean isEmpty;
+    private volatile long ownNumber;
     private volatile @Nullable MovedLabels labels;
 
     DirectorySource(Namespace namespace, ImportOptions options, Tally tally, Posix posix,
@@ -69,6 +70,7 @@ final class DirectorySource implements TreeSource {
             @Nullable OutsideNames outside) {
         boolean hasJoined = false;
         moves = imported;
+        ownNumber = edits.scan().number();
         skippedStates.clear();
         unmounted.clear();
         excluded.clear();
@@ -227,7 +229,7 @@ final class DirectorySource implements TreeSource {
     @Override
     public boolean isUnmounted(PathEntry entry, Attributes stored, boolean hasSameParent) {
         boolean isUnmounted = mounts.isMissing(entry, stored, stored.facts().isMountPoint())
-                || (hasSameParent && stored.facts().source() == 0 && mounts.wasCovered(entry, stored));
+                || (hasSameParent && !recordsMountPoint(stored.facts()) && mounts.wasCovered(entry, stored));
         if (isUnmounted) {
             tally.unmounted(MissingMounts.message(entries.shown(entry.path)), options.delete() && !entry.isPartial);
             if (!entry.isPartial) {
@@ -235,6 +237,11 @@ final class DirectorySource implements TreeSource {
             }
         }
         return isUnmounted;
+    }
+
+    /** Returns whether a scan of this source has stored an entry with all its facts. A load and the earliest releases do not record mount points. */
+    private boolean recordsMountPoint(SourceFacts stored) {
+        return stored.source() != 0 && stored.source() == ownNumber && stored.ctimeNs() != 0;
     }
 
     /** An empty source may be a mount point whose file system is not mounted, so the trash keeps the stored entries. */

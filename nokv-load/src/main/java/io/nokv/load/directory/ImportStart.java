@@ -1,6 +1,7 @@
 package io.nokv.load.directory;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
@@ -96,8 +97,9 @@ record ImportStart(Namespace namespace, TargetDirectory target, ImportOptions op
     /** Rejects an empty source whose target has its entries, because its file system may not be mounted. */
     void requireEntries(Plan plan) {
         try (Posix.Directory top = posix.openDirectory(options.source(), true)) {
-            if (MissingMounts.isEmpty(top, options, new byte[0])) {
-                target.requireNoEntriesOf(plan.owners, NameEscapes.escape(options.source()));
+            List<FileName> names = MissingMounts.namesIfEmpty(top, options, new byte[0]);
+            if (names != null) {
+                target.requireNoEntriesOf(plan.owners, NameEscapes.escape(options.source()), names);
             }
         }
     }

@@ -1,16 +1,17 @@
 package io.nokv.load.directory;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.EntryField;
 import io.nokv.load.tree.PathEntry;
-import io.nokv.load.tree.TargetDirectory;
 import io.nokv.load.tree.TreePaths;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes a stored directory whose file system is no longer mounted, for {@link TreeSource#isUnmounted}.
@@ -45,18 +46,19 @@ record MissingMounts(Namespace namespace, LocalEntries entries, Predicate<PathEn
 
     static boolean isEmpty(Posix posix, LocalEntries entries, PathEntry entry) {
         try (Posix.Directory directory = posix.openDirectory(entries.localPath(entry.path), entry.path.length == 0)) {
-            return isEmpty(directory, entries.options(), entry.path);
+            return namesIfEmpty(directory, entries.options(), entry.path) != null;
         } catch (PosixException _) {
             // The scan reports a directory that cannot be listed, and deletes nothing in it.
             return false;
         }
     }
 
-    /** Returns whether a directory has only what a new file system may have: {@code lost+found}, and a few excluded names such as {@code .snapshot}. */
-    static boolean isEmpty(Posix.Directory directory, ImportOptions options, byte[] path) {
+    /** Returns the names of a directory that has only what a new file system may have: {@code lost+found}, and a few excluded names. Returns null for any other directory. */
+    static @Nullable List<FileName> namesIfEmpty(Posix.Directory directory, ImportOptions options, byte[] path) {
         List<byte[]> names = directory.names(MAX_BYTES_OF_IGNORED_NAMES);
-        return names != null && names.stream().allMatch(name -> BytePaths.of(name).equals(TargetDirectory.LOST_AND_FOUND)
-                || options.excludes(TreePaths.join(path, name), directory.status(name)));
+        return names != null && names.stream().allMatch(name -> BytePaths.of(name).equals("lost+found")
+                || options.excludes(TreePaths.join(path, name), directory.status(name)))
+                ? names.stream().map(FileName::of).toList() : null;
     }
 
     static String message(String shownPath) {

@@ -39,8 +39,6 @@ import org.jspecify.annotations.Nullable;
  * of a sync, are written in place. While a load is unfinished, an extended attribute of the directory identifies its input.
  */
 public final class TargetDirectory {
-    /** The directory that a new file system has. It does not make a source non-empty. */
-    public static final String LOST_AND_FOUND = "lost+found";
     /** The extended attribute that describes the unfinished load or import of a directory. */
     public static final XattrName PROGRESS = XattrName.of("user.nokv.unfinished");
 
@@ -269,12 +267,12 @@ public final class TargetDirectory {
         }
     }
 
-    /** Throws NOT_EMPTY if the directory has entries of a source that is now empty. */
-    public void requireNoEntriesOf(ScanStatus.Owners owners, String source) {
+    /** Throws NOT_EMPTY if the directory has further entries of a source that now has only these names. */
+    public void requireNoEntriesOf(ScanStatus.Owners owners, String source, List<FileName> names) {
         FileName after = null;
         for (boolean hasMore = inode != 0 && (owners.own() != 0 || !owners.joint().isEmpty()); hasMore; hasMore = after != null) {
             DirPage page = namespace.readDirPlus(mount, inode, after, STEPS, 0);
-            if (page.entries().stream().filter(entry -> !entry.name().escaped().equals(LOST_AND_FOUND))
+            if (page.entries().stream().filter(entry -> !names.contains(entry.name()))
                     .map(entry -> entry.attributes().facts())
                     .anyMatch(facts -> facts.source() == 0 ? ScanRecord.isParentOfTarget(facts)
                             : facts.source() == owners.own() || owners.joint().contains(facts.source()))) {

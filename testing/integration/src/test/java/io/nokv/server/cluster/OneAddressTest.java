@@ -52,7 +52,7 @@ class OneAddressTest {
     private void doThreeJobs(UserShell shell, String label) throws Exception {
         String text = label.repeat(3_000);
         Files.writeString(shell.cd("folder").file("f"), text);
-        shell.ok("import ./folder --path /index");
+        shell.ok("import ./folder --path /index" + (label.equals("copied") ? " --replace" : ""));
         assertEquals(text.length() + "", shell.sql("SELECT size FROM files WHERE path = '/index/f'"));
         shell.ok("push ./folder /data --label " + label);
         shell.ok("pull /data@" + label + " ./" + label);

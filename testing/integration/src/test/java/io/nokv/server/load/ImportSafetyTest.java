@@ -151,8 +151,8 @@ class ImportSafetyTest {
         mount();
         target.importTree(source).expect(0);
         shell("umount -l a/mnt");
-        target.importTree(source).expect(0);
-        target.importTree(source, "--delete").expect(1);
+        target.importTree(source, "--no-delete").expect(0);
+        target.importTree(source).expect(1);
         shell("mount --bind ../disk a/mnt; rm -r a/mnt/*");
         target.importTree(source, "--delete").expect(0);
         assertEquals("a/ a/mnt/ z", target.paths());
@@ -167,7 +167,7 @@ class ImportSafetyTest {
     void aMissingFileSystemIsUnreadUntilItReturns(boolean deletes) throws IOException {
         mount();
         target.importTree(source).expect(0);
-        String[] options = deletes ? new String[]{"--delete"} : new String[0];
+        String[] options = deletes ? new String[0] : new String[]{"--no-delete"};
         shell("umount -l a/mnt");
         for (int scan = 0; scan < 2; scan++) {
             target.importTree(source, options).expect(deletes ? 1 : 0);
@@ -291,12 +291,12 @@ class ImportSafetyTest {
     void aRelativeExclusionStartsAtTheSourceIfItWouldBeOutside() throws IOException {
         // The working directory has a directory src, and none named cache.
         shell("mkdir -p a/cache b cache src");
-        target.importTree(source, "--exclude", "cache", "--exclude", "src", "--exclude", ".", "--exclude",
+        target.importTree(source, "--exclude", "./cache", "--exclude", "./src", "--exclude", ".", "--exclude",
                 Path.of("").toAbsolutePath().relativize(source.resolve("b")).toString(), "--fail-on-warnings")
                 .expect(0);
         assertEquals("a/ a/cache/", target.paths());
-        String warnings = target.importTree(source, "--exclude", "typo").expect(0).err();
-        assertTrue(warnings.contains(source + "/typo does not exist"), warnings);
+        String warnings = target.importTree(source, "--exclude", "a/typo").expect(0).err();
+        assertTrue(warnings.contains(source + "/a/typo does not exist"), warnings);
     }
 
     @Test

@@ -166,7 +166,7 @@ class LoadCommandTest {
     @Test
     void pathsInAnyOrderGetTheirParents() {
         String lines = "{\"path\":\"/b/2.jpg\",\"size\":2}\n{\"path\":\"/a/x/1.jpg\",\"size\":1}\n";
-        assertEquals("5 entries created\n", load(lines, "--path", "/sets/v1").expect(0).out());
+        assertEquals("5 entries created; the files have 3 bytes\n", load(lines, "--path", "/sets/v1").expect(0).out());
         assertEquals(List.of("/sets", "/sets/v1", "/sets/v1/a", "/sets/v1/a/x", "/sets/v1/a/x/1.jpg 1", "/sets/v1/b",
                 "/sets/v1/b/2.jpg 2"), tree());
         assertEquals(0755, client.getAttr(mount, inode("/sets/v1"), 0).mode());
@@ -210,12 +210,12 @@ class LoadCommandTest {
         CapturedRun kept = load(next, "--sync").expect(1);
         assertContains(kept.err(), "line 6: cannot create \"/file/f\", because \"/file\" is not a directory");
         assertContains(kept.err(), "line 7: cannot create the file \"/dir\"");
-        assertEquals("1 entries created, 2 updated, 0 deleted, 1 unchanged\n", kept.out());
+        assertEquals("1 entries created, 2 updated, 0 deleted, 1 unchanged; the files have 7 bytes\n", kept.out());
 
         List<String> before = tree();
         assertContains(load(next, "--sync", "--delete", "--dry-run").expect(0).out(), "would delete /gone\n");
         assertEquals(before, tree());
-        assertEquals("3 entries created, 0 updated, 6 deleted, 4 unchanged\n",
+        assertEquals("3 entries created, 0 updated, 6 deleted, 4 unchanged; the files have 7 bytes\n",
                 load(next, "--sync", "--delete").expect(0).out());
         assertEquals(
                 List.of("/cleared 1", "/dir 1", "/file", "/file/f 1", "/grown 2 [user.label=x, user.mine=y]", "/new 1",
@@ -249,8 +249,8 @@ class LoadCommandTest {
         String half = export.lines().limit(2).collect(Collectors.joining("\n", "", "\n"));
         assertContains(load(half, "--path", "/half").expect(1).err(), "the export is truncated: it ends at line 2");
         assertContains(load("", "--path", "/half").expect(1).err(), "the file is empty");
-        assertEquals("1 entries created\n", load(half, "--path", "/half", "--partial").expect(0).out());
-        assertEquals("2 entries created\n",
+        assertEquals("1 entries created; the files have 0 bytes\n", load(half, "--path", "/half", "--partial").expect(0).out());
+        assertEquals("2 entries created; the files have 0 bytes\n",
                 load(export.replaceAll(",\"last\":\\w+", ""), "--path", "/old").expect(0).out());
     }
 
@@ -297,7 +297,7 @@ class LoadCommandTest {
 
         s3.objects.put("inventory/day/manifest.json", manifest.getBytes(UTF_8));
         s3.objects.put("inventory/data/1.csv.gz", gzip.toByteArray());
-        assertEquals("0 entries created, 0 updated, 0 deleted, 2 unchanged\n",
+        assertEquals("0 entries created, 0 updated, 0 deleted, 2 unchanged; the files have 7 bytes\n",
                 fromS3("load", "s3://bucket/inventory/day/manifest.json", "--sync", "--delete").expect(0).out());
     }
 
@@ -334,8 +334,8 @@ class LoadCommandTest {
         assertEquals(Content.ofLocation(2, "s3://bucket/p/a-b").withChecksum("e2").withPin("", "e2"),
                 content(mount, "/a-b"));
 
-        assertContains(fromS3("import", "s3://bucket/typo", "--delete").expect(1).err(), "there is no object below");
-        assertContains(fromS3("import", "s3://other/p").expect(1).err(), "NoSuchBucket");
+        assertContains(fromS3("import", "s3://bucket/typo", "--replace").expect(1).err(), "there is no object below");
+        assertContains(fromS3("import", "s3://other/p", "--replace").expect(1).err(), "NoSuchBucket");
         assertEquals(3, tree().size());
     }
 

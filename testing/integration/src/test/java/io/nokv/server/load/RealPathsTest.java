@@ -317,7 +317,7 @@ class RealPathsTest {
         assertEquals("~/a/other/gone ~/a/sub/new",
                 sql("SELECT path FROM files WHERE type = 'FILE' AND path = source_path ORDER BY 1"));
 
-        ok("import ./b --path " + directory + "/a/other");
+        ok("import ./b --replace --path " + directory + "/a/other");
         assertEquals("~/a ~/a/other", sql("SELECT path FROM nokv.imports ORDER BY 1"));
         assertContains("cannot be combined", nokv("import", "./a", "--same-path", "--path", "/x").expect(2).err());
     }

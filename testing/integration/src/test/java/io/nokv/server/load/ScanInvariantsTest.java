@@ -146,7 +146,7 @@ class ScanInvariantsTest {
         shell("rm -r a/a1 a/d");
         String summary = importTree("a", "--delete");
         assertEquals("/a2 /datasets/numbers/_SUCCESS /datasets/numbers/train.csv /nested/c/c", sql(FILES));
-        assertTrue(summary.contains("pass --mirror"), summary);
+        assertTrue(summary.contains("kept 2 entries") && summary.contains("--mirror"), summary);
         assertEquals("/|IMPORT|1 /nested/c|IMPORT|1",
                 sql("SELECT path, kind, entries FROM nokv.imports ORDER BY address"));
         assertEquals("", sql("SELECT * FROM nokv.sources"));

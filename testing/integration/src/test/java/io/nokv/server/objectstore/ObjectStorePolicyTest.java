@@ -269,7 +269,7 @@ class ObjectStorePolicyTest {
     void aFollowerContinuesWithARotatedKey() throws Exception {
         proxy.inject("GET .*list-type", EVERY_FAULT.subList(0, 5));
         CompletableFuture<CapturedRun> follower = CompletableFuture.supplyAsync(
-                () -> run("import BUCKET/in --addr SERVER --follow --compare-every 1s"),
+                () -> run("import BUCKET/in --path / --addr SERVER --follow --compare-every 1s"),
                 work -> Thread.ofPlatform().daemon().start(work));
         for (String name : List.of("a", "b")) {
             put("in/" + name);
@@ -287,7 +287,7 @@ class ObjectStorePolicyTest {
 
     @Test
     void aBackupIsWrittenAndRestored() {
-        run("import BUCKET/in --addr SERVER").expect(0);
+        run("import BUCKET/in --path / --addr SERVER").expect(0);
         proxy.inject("PUT .*/backups/(?!LOCK|lock)", EVERY_FAULT);
         proxy.inject("HEAD", List.of(EXPIRE_KEY));
         run("backup BUCKET/backups --addr SERVER").expect(0);
@@ -386,7 +386,7 @@ class ObjectStorePolicyTest {
     void pythonFollowsTheSamePolicy() throws Exception {
         Path python = Programs.installed("fsspec/bin/python");
         Tools.require("the conda-forge environment fsspec", Files.isExecutable(python));
-        run("import BUCKET/in --addr SERVER").expect(0);
+        run("import BUCKET/in --path / --addr SERVER").expect(0);
         useTlsAndRequesterPays();
         proxy.inject("PUT .*/blobs/../", EVERY_FAULT);
         proxy.inject("GET .*/blobs/../", EVERY_FAULT);
