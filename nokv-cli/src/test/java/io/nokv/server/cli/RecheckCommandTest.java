@@ -39,7 +39,7 @@ class RecheckCommandTest {
         for (String name : List.of("unused", AWKWARD, "read", "written", "replaced", "removed", "linked/f")) {
             write(name);
         }
-        CapturedRun.of("import", tree.toString(), "--data", directory + "/data").expect(0);
+        CapturedRun.of("import", tree.toString(), "--path", "/", "--data", directory + "/data").expect(0);
     }
 
     /** Leaves the times that {@code cp -a} would. */
@@ -147,7 +147,7 @@ class RecheckCommandTest {
     @Test
     void aFileThatWasWrittenAfterTheCutoffIsKept() throws IOException {
         Files.setLastModifiedTime(write("log"), FileTime.from(Instant.now()));
-        CapturedRun.of("import", tree.toString(), "--data", directory + "/data").expect(0);
+        CapturedRun.of("import", tree.toString(), "--path", "/", "--data", directory + "/data").expect(0);
         assertEquals("", recheck(list("csv", "name = 'log'")).expect(0).out());
     }
 
@@ -168,7 +168,7 @@ class RecheckCommandTest {
     void aFileThatRecordsNoReadsIsRejected() throws InterruptedException, IOException {
         assumeTrue(new ProcessBuilder("sh", "-c", "chattr +A read").directory(tree.toFile()).start().waitFor() == 0,
                 "needs chattr and a file system with flags");
-        CapturedRun.of("import", tree.toString(), "--data", directory + "/data").expect(0);
+        CapturedRun.of("import", tree.toString(), "--path", "/", "--data", directory + "/data").expect(0);
         Path list = list("csv", "name = 'read'");
         assertEquals("", CapturedRun.of("recheck", list.toString(), "--cutoff", CUTOFF).expect(1).out());
         assertEquals(tree.resolve("read") + "\0", recheck(list).expect(0).out());
@@ -181,7 +181,7 @@ class RecheckCommandTest {
                 mapped.map(FileChannel.MapMode.READ_ONLY, 0, 1, arena);
             }
             write("read");
-            CapturedRun.of("import", tree.toString(), "--data", directory + "/data").expect(0);
+            CapturedRun.of("import", tree.toString(), "--path", "/", "--data", directory + "/data").expect(0);
             CapturedRun run = recheck(list("csv", "name IN ('read', 'unused', 'written')")).expect(0);
             assertEquals(tree.resolve("unused") + "\0", run.out());
             assertEquals(2, run.err().lines().filter(line -> line.endsWith("open or mapped")).count(), run::err);
@@ -192,7 +192,7 @@ class RecheckCommandTest {
     void aFileThatIsOpenAtAnotherPathIsKept() throws IOException {
         assumeTrue(Files.readString(Path.of("/proc/self/fdinfo/1")).contains("ino:"), "needs Linux 5.14");
         try (FileChannel _ = FileChannel.open(Files.createLink(directory.resolve("other"), tree.resolve("read")))) {
-            CapturedRun.of("import", tree.toString(), "--data", directory + "/data").expect(0);
+            CapturedRun.of("import", tree.toString(), "--path", "/", "--data", directory + "/data").expect(0);
             assertEquals(tree.resolve("unused") + "\0",
                     recheck(list("csv", "name IN ('read', 'unused')")).expect(0).out());
         }
@@ -211,7 +211,7 @@ class RecheckCommandTest {
                 """).directory(tree.toFile()).redirectErrorStream(true).start();
         try {
             assertEquals("bound", server.inputReader().readLine());
-            CapturedRun.of("import", tree.toString(), "--data", directory + "/data").expect(0);
+            CapturedRun.of("import", tree.toString(), "--path", "/", "--data", directory + "/data").expect(0);
             assertEquals(tree.resolve("linked/a socket") + "\0",
                     recheck(list("csv", "name = 'a socket'")).expect(0).out());
         } finally {

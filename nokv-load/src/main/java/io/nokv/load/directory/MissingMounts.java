@@ -58,7 +58,8 @@ record MissingMounts(Namespace namespace, LocalEntries entries, Predicate<PathEn
         List<byte[]> names = directory.names(MAX_BYTES_OF_IGNORED_NAMES);
         return names != null && names.stream().allMatch(name -> BytePaths.of(name).equals("lost+found")
                 || options.excludes(TreePaths.join(path, name), directory.status(name)))
-                ? names.stream().map(FileName::of).toList() : null;
+                        ? names.stream().map(FileName::of).toList()
+                        : null;
     }
 
     static String message(String shownPath) {

@@ -48,9 +48,11 @@ public record DefaultTarget(Namespace namespace, String mount, ScanOrigin origin
             }
             String below = own.substring(address.length());
             // A symlink inside a source leads to another place, or out of the source.
-            if (origin.address().endsWith("/" + below) && isContinued(source, below.isEmpty() ? origin : originOf(address))) {
-                pathOf(source.directory()).ifPresent(target -> byDistance.computeIfAbsent(below.length(), _ -> new TreeSet<>())
-                        .add((target + "/" + below).replaceFirst("(?<=.)/$", "")));
+            if (origin.address().endsWith("/" + below)
+                    && isContinued(source, below.isEmpty() ? origin : originOf(address))) {
+                pathOf(source.directory())
+                        .ifPresent(target -> byDistance.computeIfAbsent(below.length(), _ -> new TreeSet<>())
+                                .add((target + "/" + below).replaceFirst("(?<=.)/$", "")));
             }
         }
         return byDistance.isEmpty() ? new TreeSet<>() : byDistance.firstEntry().getValue();

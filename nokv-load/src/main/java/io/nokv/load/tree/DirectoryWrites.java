@@ -56,7 +56,8 @@ final class DirectoryWrites {
                     .iterator();
             byParent.forEach((parent, children) -> match(parent, children, found.next(), replaced));
             skipDeferredAndUnmounted(level);
-            level.stream().filter(each -> each.stored != null && !each.isSkipped && each.entry != null && !each.entry.isPartial)
+            level.stream().filter(
+                    each -> each.stored != null && !each.isSkipped && each.entry != null && !each.entry.isPartial)
                     .forEach(each -> context.scan().enter(each.inode));
             compareDigests(level);
             if (!context.source().isSparse()) {

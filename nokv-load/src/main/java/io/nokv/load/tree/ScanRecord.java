@@ -485,7 +485,8 @@ public final class ScanRecord {
     public void finish(long entries, boolean isPruned, FileSystems.Space space, SourceHealth.AccessTimes accessTimes) {
         settleGrants();
         if (ownsRow) {
-            Import.Coverage result = coverage.result(entries, isPruned ? 0 : Import.Coverage.UNKNOWN, space, accessTimes);
+            Import.Coverage result = coverage.result(entries, isPruned ? 0 : Import.Coverage.UNKNOWN, space,
+                    accessTimes);
             send(new ScanStep.Finish(number(), result));
             if (isPruned && result.unreadDirectories() == 0) {
                 absorbed.forEach((part, directory) -> TreeWriter.RETRIES.call(requireNonNull(namespace),

@@ -270,11 +270,13 @@ public final class TargetDirectory {
     /** Throws NOT_EMPTY if the directory has further entries of a source that now has only these names. */
     public void requireNoEntriesOf(ScanStatus.Owners owners, String source, List<FileName> names) {
         FileName after = null;
-        for (boolean hasMore = inode != 0 && (owners.own() != 0 || !owners.joint().isEmpty()); hasMore; hasMore = after != null) {
+        for (boolean hasMore = inode != 0
+                && (owners.own() != 0 || !owners.joint().isEmpty()); hasMore; hasMore = after != null) {
             DirPage page = namespace.readDirPlus(mount, inode, after, STEPS, 0);
             if (page.entries().stream().filter(entry -> !names.contains(entry.name()))
                     .map(entry -> entry.attributes().facts())
-                    .anyMatch(facts -> facts.source() == 0 ? ScanRecord.isParentOfTarget(facts)
+                    .anyMatch(facts -> facts.source() == 0
+                            ? ScanRecord.isParentOfTarget(facts)
                             : facts.source() == owners.own() || owners.joint().contains(facts.source()))) {
                 throw new NamespaceException(Reason.NOT_EMPTY, "nothing was changed: " + source
                         + " is empty, but its index is not; check that it is the right source and is mounted,"

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Mutation;
-import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.SourceFacts.ScanState;
 import io.nokv.fsmeta.api.SourceScans;
 import io.nokv.load.directory.Exclusion;
@@ -195,11 +195,12 @@ class FollowerScansTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aStoredDirectoryShowsThatItIsExcluded(boolean follows) {
-        tree.shell("mkdir -p d/.snapshot");
+        tree.shell("mkdir -p d/.snapshot; echo > d/.snapshot/stored");
         tree.runImport();
-        // The directory stays for an entry that a user has created.
-        tree.namespace.apply(new Mutation.Create(FollowedTree.MOUNT, tree.stat("d/.snapshot").inode(),
-                FileName.of("own"), NewInode.file(0644)), null);
+        // The directory stays for a file whose bytes NoKV stores.
+        tree.namespace.apply(new Mutation.WriteContent(FollowedTree.MOUNT, tree.stat("d/.snapshot/stored").inode(),
+                new ContentChange.Replace(Content.inline(new byte[1])), null), null);
+        tree.shell("rm d/.snapshot/stored");
         for (ScanState state : List.of(ScanState.READ, ScanState.EXCLUDED, ScanState.READ)) {
             tree.excluded = state == ScanState.READ ? Set.of() : Set.of(Exclusion.ofPattern(".snapshot"));
             if (follows) {

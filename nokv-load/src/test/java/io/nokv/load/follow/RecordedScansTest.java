@@ -63,7 +63,7 @@ class RecordedScansTest {
     /** An ACL that lets uid 1001 read. */
     private static final byte[] ACL = HexFormat.of()
             .parseHex("0200000001000700ffffffff02000500e903000004000000ffffffff10000500ffffffff20000000ffffffff");
-    /** One of them previews the scan, so that a rejected import changes nothing. A repeated import also compares the digests of each window. */
+    /** One of them previews the scan, so that a rejected import changes nothing. */
     private static final int MAX_RECORDING_CALLS = 7;
 
     @TempDir
@@ -416,7 +416,8 @@ class RecordedScansTest {
         assertTrue(calls.get() <= MAX_RECORDING_CALLS, calls::toString);
         calls.set(0);
         assertEquals(0, tree.runImport(false).transactions());
-        assertTrue(calls.get() <= MAX_RECORDING_CALLS, calls::toString);
+        // It also compares the digests of each of the tree's two levels.
+        assertTrue(calls.get() <= MAX_RECORDING_CALLS + 2, calls::toString);
         SourceFacts facts = tree.stat("big/1").facts();
         assertEquals(factBytes(facts.inFormat7()) + 1, factBytes(facts));
     }

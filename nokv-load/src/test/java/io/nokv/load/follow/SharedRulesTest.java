@@ -352,7 +352,7 @@ class SharedRulesTest {
         tree.grant("part/current");
         tree.importAsUserOf("part");
         tree.shell("cd part; " + ARCHIVE);
-        assertTrue(tree.runImport(false).warnings().toString().contains("pass --delete"));
+        assertTrue(tree.runImport(false).warnings().toString().contains("--no-delete"));
         assertFalse(tree.items().containsKey("part/current/secret"));
     }
 

@@ -138,7 +138,9 @@ record SourceDrop(Execution x, String mount, long directory, String path) {
 
     /** Returns the source of a file's name. A hard-linked file can have names in several sources, and records only one of them. */
     private static long sourceOf(SourceFacts file, SourceFacts directory) {
-        return (file.linkCount() > 1 || file.isShared()) && file.source() != 0 && !directory.isShared() ? directory.source() : file.source();
+        return (file.linkCount() > 1 || file.isShared()) && file.source() != 0 && !directory.isShared()
+                ? directory.source()
+                : file.source();
     }
 
     private List<Entry> withoutStoredBytes(List<Entry> entries) {

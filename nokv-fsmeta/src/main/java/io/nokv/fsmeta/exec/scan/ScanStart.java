@@ -124,11 +124,13 @@ final class ScanStart {
         }
         Predicate<ImportRecord> isOther = row -> row.source().number() != number && !obsolete.contains(row);
         // The scan also deletes the entries of earlier imports of its subdirectories.
-        List<ImportRecord> parts = rows.stream().filter(row -> isOther.test(row) && !isLoad(row) && isBelow(row) && isPartOf(row, own)).toList();
+        List<ImportRecord> parts = rows.stream()
+                .filter(row -> isOther.test(row) && !isLoad(row) && isBelow(row) && isPartOf(row, own)).toList();
         return owners(own, Math.max(last, number), isOther, enclosing,
                 new ScanStatus.History(
                         (continued != null && !continued.isPruned()) || parts.stream().anyMatch(row -> !row.isPruned()),
-                        enclosing == null && (old == null ? parts.stream() : Stream.of(old)).anyMatch(row -> excludesMoreThan(row.exclusions())),
+                        enclosing == null && (old == null ? parts.stream() : Stream.of(old))
+                                .anyMatch(row -> excludesMoreThan(row.exclusions())),
                         here.stream().anyMatch(isOther)));
     }
 
@@ -179,7 +181,8 @@ final class ScanStart {
 
     private NamespaceException occupied(String cause, String furtherRemedy) {
         return new NamespaceException(Reason.ALREADY_EXISTS, "cannot " + (isLoad() ? "load " : "import ")
-                + describe(scan) + ", because the target directory " + NameEscapes.escape(reads.pathOf(top)) + " " + cause
+                + describe(scan) + ", because the target directory " + NameEscapes.escape(reads.pathOf(top)) + " "
+                + cause
                 + "; choose another directory with --path, or pass --replace to delete the entries of that source"
                 + furtherRemedy);
     }

@@ -73,7 +73,10 @@ class BucketFollowTest {
     private CapturedRun run(Bucket bucket, String... more) {
         return CapturedRun.of(Stream.of(List.of("import", "s3://source/in", "--addr", server.grpcAddress()),
                 bucket.arguments(), List.of(more),
-                List.of(more).contains("--path") || List.of(more).contains("--same-path") ? List.<String>of() : List.of("--path", "/")).flatMap(List::stream)
+                List.of(more).contains("--path") || List.of(more).contains("--same-path")
+                        ? List.<String>of()
+                        : List.of("--path", "/"))
+                .flatMap(List::stream)
                 .toArray(String[]::new));
     }
 

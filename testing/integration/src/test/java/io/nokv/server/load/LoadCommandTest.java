@@ -249,7 +249,8 @@ class LoadCommandTest {
         String half = export.lines().limit(2).collect(Collectors.joining("\n", "", "\n"));
         assertContains(load(half, "--path", "/half").expect(1).err(), "the export is truncated: it ends at line 2");
         assertContains(load("", "--path", "/half").expect(1).err(), "the file is empty");
-        assertEquals("1 entries created; the files have 0 bytes\n", load(half, "--path", "/half", "--partial").expect(0).out());
+        assertEquals("1 entries created; the files have 0 bytes\n",
+                load(half, "--path", "/half", "--partial").expect(0).out());
         assertEquals("2 entries created; the files have 0 bytes\n",
                 load(export.replaceAll(",\"last\":\\w+", ""), "--path", "/old").expect(0).out());
     }
