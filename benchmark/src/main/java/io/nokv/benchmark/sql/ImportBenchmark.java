@@ -55,6 +55,9 @@ public final class ImportBenchmark implements Callable<Integer> {
     @Option(names = "--tree", description = "An existing tree, such as /usr, for DUC alone. It is only read.")
     private Path existingTree;
 
+    @Option(names = "--server", description = "In DUC, imports into a new server, as a user with a grant on one directory.")
+    private boolean isRemote;
+
     @Spec
     private CommandSpec spec;
 
@@ -66,7 +69,8 @@ public final class ImportBenchmark implements Callable<Integer> {
         try (Scratch _ = new Scratch(directory)) {
             if (existingTree != null) {
                 Path tree = existingTree.toRealPath();
-                new ScanMeasurements(directory.toAbsolutePath(), tree, 0, 0, rounds).besideDuc(countEntries(tree));
+                new ScanMeasurements(directory.toAbsolutePath(), tree, 0, 0, rounds).besideDuc(countEntries(tree),
+                        isRemote);
                 return 0;
             }
             Path tree = directory.resolve("tree").toAbsolutePath();
@@ -77,7 +81,7 @@ public final class ImportBenchmark implements Callable<Integer> {
                     rounds);
             for (Part part : parts) {
                 switch (part) {
-                    case DUC -> scans.besideDuc(scans.entries());
+                    case DUC -> scans.besideDuc(scans.entries(), isRemote);
                     case STATX -> scans.withSlowStatx();
                     case BUCKET -> scans.ofSlowBucket();
                     case POSTGRESQL -> besidePostgres(tree);

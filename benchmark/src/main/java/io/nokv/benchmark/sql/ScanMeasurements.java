@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nokv.benchmark.process.NokvProgram;
+import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.content.s3.S3Settings;
 import io.nokv.load.bucket.BucketListing;
 import io.nokv.load.bucket.ObjectEntries;
@@ -14,12 +15,18 @@ import io.nokv.load.directory.ImportOptions;
 import io.nokv.server.cli.Main;
 import io.nokv.server.s3.S3Connection;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.UUID;
 
 /**
  * The measurements of how fast an import reads its source. Each prints a table.
@@ -55,30 +62,59 @@ record ScanMeasurements(Path work, Path tree, int directories, int filesEach, in
         return new Run((System.nanoTime() - start) / 1e9, output);
     }
 
-    /** Times whole commands on a cached tree. Both programs start with no database, and then update theirs. */
-    void besideDuc(long entries) throws IOException, InterruptedException {
+    /**
+     * Times whole commands on a cached tree. Both programs start with no database, and then update theirs.
+     *
+     * @param isRemote whether a user with one grant imports into a new server, instead of into a data directory
+     */
+    void besideDuc(long entries, boolean isRemote) throws IOException, InterruptedException, SQLException {
         String launcher = System.getProperty("nokv.launcher");
         List<String> nokv = launcher == null ? CLASSES.command() : List.of(launcher);
         run(nokv, "version");
         System.out.printf(Locale.ROOT, "%,d entries%n%n", entries);
         System.out.println("| round | run | nokv import | duc index | relative speed |\n|---|---|---|---|---|");
         for (int round = 1; round <= rounds; round++) {
-            for (String kind : List.of("created", "unchanged")) {
-                Run ours = run(nokv, "import", tree.toString(), "--json", "--data",
-                        work.resolve("db" + round).toString());
-                JsonNode report = new ObjectMapper().readTree(ours.output);
-                // Other programs read the files of a real tree, which changes their access times.
-                long count = report.findPath(kind).asLong()
-                        + (directories == 0 ? report.findPath("updated").asLong() : 0);
-                if (count != entries) {
-                    throw new IOException(count + " of " + entries + " entries are " + kind + ": " + ours.output);
-                }
-                Run theirs = run(
-                        List.of("duc", "index", "-d", work.resolve("duc" + round).toString(), tree.toString()));
-                System.out.printf(Locale.ROOT, "| %d | %s | %.2f s | %.2f s | %.2f |%n", round,
-                        kind.equals("created") ? "first" : "repeated", ours.seconds, theirs.seconds,
-                        theirs.seconds / ours.seconds);
+            Path data = work.resolve("db" + round);
+            List<String> command = new ArrayList<>(nokv);
+            command.addAll(List.of("import", tree.toString(), "--json"));
+            try (ServerProcess server = isRemote
+                    ? ServerProcess.start(NokvProgram.launcher(NokvProgram.ownLauncher(), ""), data)
+                    : null) {
+                command.addAll(server == null ? List.of("--data", data.toString()) : optionsOfNewUser(server));
+                importTwice(command, round, entries);
             }
+        }
+    }
+
+    /** Creates a user who may write one directory, and returns the options that import into it. */
+    private List<String> optionsOfNewUser(ServerProcess server) throws IOException, SQLException {
+        String password = UUID.randomUUID().toString();
+        for (String sql : List.of("CREATE USER root SUPERUSER PASSWORD '%s'", "CREATE USER ada PASSWORD '%s'",
+                "INSERT INTO files (path, type) VALUES ('/ada', 'DIRECTORY')",
+                "GRANT ALL ON DIRECTORY '/ada' TO ada")) {
+            try (Connection connection = DriverManager
+                    .getConnection("jdbc:nokv://" + server.addresses().get("jdbc") + "/default", "root", password);
+                    Statement statement = connection.createStatement()) {
+                statement.execute(sql.replace("%s", password));
+            }
+        }
+        return List.of("--path", "/ada/tree", "--addr", String.valueOf(server.addresses().get("grpc")), "--user", "ada",
+                "--password-file", Files.writeString(work.resolve("password"), password).toString());
+    }
+
+    private void importTwice(List<String> command, int round, long entries) throws IOException, InterruptedException {
+        for (String kind : List.of("created", "unchanged")) {
+            Run ours = run(command);
+            JsonNode report = new ObjectMapper().readTree(ours.output);
+            // Other programs read the files of a real tree, which changes their access times.
+            long count = report.findPath(kind).asLong() + (directories == 0 ? report.findPath("updated").asLong() : 0);
+            if (count != entries) {
+                throw new IOException(count + " of " + entries + " entries are " + kind + ": " + ours.output);
+            }
+            Run theirs = run(List.of("duc", "index", "-d", work.resolve("duc" + round).toString(), tree.toString()));
+            System.out.printf(Locale.ROOT, "| %d | %s | %.2f s | %.2f s | %.2f |%n", round,
+                    kind.equals("created") ? "first" : "repeated", ours.seconds, theirs.seconds,
+                    theirs.seconds / ours.seconds);
         }
     }
 
