@@ -42,7 +42,7 @@ final class GrantedPrefixes {
                             .forEach(source -> prefixes.add(new SourcePaths.Prefix(source.number(), path, path, "")));
                 });
             }
-            return prefixes;
+            return List.copyOf(prefixes);
         }
     }
 

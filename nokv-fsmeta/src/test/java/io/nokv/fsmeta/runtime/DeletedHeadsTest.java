@@ -8,6 +8,7 @@ import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.testing.TestSeed;
+import java.util.NavigableSet;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -40,7 +41,7 @@ class DeletedHeadsTest {
         });
     }
 
-    private static void step(Txn txn, TreeSet<Integer> rows, Random random) {
+    private static void step(Txn txn, NavigableSet<Integer> rows, Random random) {
         int mark = txn.mark();
         int first = rows.removeFirst();
         txn.delete(key(first));
@@ -64,7 +65,7 @@ class DeletedHeadsTest {
         }
     }
 
-    private static void assertFirst(Txn txn, TreeSet<Integer> rows, Runnable afterOpening) {
+    private static void assertFirst(Txn txn, NavigableSet<Integer> rows, Runnable afterOpening) {
         try (View.Rows scan = txn.scan(key(0), key(ROWS), false)) {
             afterOpening.run();
             assertTrue(scan.next());

@@ -15,7 +15,7 @@ final class RecentAdds {
     private final long[] otherCommit = new long[STRIPES];
 
     private static int stripe(int hash) {
-        return (hash * 0x9E3779B1 >>> 12) & (STRIPES - 1);
+        return ((hash * 0x9E3779B1) >>> 12) & (STRIPES - 1);
     }
 
     /** Records an addition. The numbers of the commits must not decrease. */

@@ -340,9 +340,9 @@ final class FileWrites implements Runnable {
         long inode = stored.inode();
         List<Xattr> labels = context.labelsOfPath(entry,
                 context.readXattrs(List.of(inode)).getOrDefault(inode, List.of()));
-        boolean dropsDigests = stored.type() == FileType.FILE
-                && labels.stream().anyMatch(label -> UploadHeaders.isDigest(label.name()))
-                && contents.of(inode) instanceof Content content && !content.checksum().isEmpty();
+        Content content = stored.type() == FileType.FILE
+                && labels.stream().anyMatch(label -> UploadHeaders.isDigest(label.name())) ? contents.of(inode) : null;
+        boolean dropsDigests = content != null && !content.checksum().isEmpty();
         List<Xattr> all = new ArrayList<>(entry.xattrs);
         all.addAll(dropsDigests ? withoutDigests(labels) : labels);
         entry.xattrs = all;

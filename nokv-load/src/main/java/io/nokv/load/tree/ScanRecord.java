@@ -481,7 +481,11 @@ public final class ScanRecord {
         finish(entries, settings.options.delete(), space, accessTimes);
     }
 
-    /** @param isPruned whether the scan has left none of its entries that the source lacks */
+    /**
+     * Ends a scan like the method above.
+     *
+     * @param isPruned whether the scan has left none of its entries that the source lacks
+     */
     public void finish(long entries, boolean isPruned, FileSystems.Space space, SourceHealth.AccessTimes accessTimes) {
         settleGrants();
         if (ownsRow) {

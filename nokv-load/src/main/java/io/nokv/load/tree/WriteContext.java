@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
@@ -15,7 +16,6 @@ import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Uploads;
 import io.nokv.fsmeta.api.Xattr;
-import io.nokv.fsmeta.client.NamespaceClient;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
@@ -323,7 +323,7 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
 
     /** @param areSparse whether these lookups find few entries, whatever the source is */
     <T, R> List<R> concurrently(boolean areSparse, List<T> directories, Function<T, R> lookup) {
-        return source.isSparse() || (areSparse && namespace instanceof NamespaceClient)
+        return source.isSparse() || (areSparse && !(namespace instanceof LocalNamespace))
                 ? Tasks.map(directories, CONCURRENT_LOOKUPS, lookup)
                 : directories.stream().map(lookup).toList();
     }

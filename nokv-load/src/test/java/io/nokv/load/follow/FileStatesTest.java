@@ -140,8 +140,12 @@ class FileStatesTest {
 
     @Test
     void anExportGivesOnlyTheLinkCountOfItsSource() {
-        csv("path,type,inode,link_count,rdev,content_kind,source_link_count\n"
-                + "a,FILE,5,2,0,NONE,\nb,FILE,5,2,0,NONE,\nc,FILE,6,1,0,NONE,7\n");
+        csv("""
+                path,type,inode,link_count,rdev,content_kind,source_link_count
+                a,FILE,5,2,0,NONE,
+                b,FILE,5,2,0,NONE,
+                c,FILE,6,1,0,NONE,7
+                """);
         tree.database.unlink(FollowedTree.ROOT, "b");
         assertEquals(List.of(1L, 7L), links("a", "c"));
     }

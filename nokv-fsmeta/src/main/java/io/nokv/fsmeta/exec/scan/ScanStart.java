@@ -136,7 +136,7 @@ final class ScanStart {
 
     /** Returns whether a source has an address of the scan, on its host or at its endpoint. All lists count as one source. */
     private boolean hasAddress(ImportRecord row) {
-        return isLoad() || isLoad(row)
+        return (isLoad() || isLoad(row))
                 ? isLoad() && isLoad(row)
                 : hasSameHost(row, scan) && !Collections.disjoint(row.addresses(), scan.addresses());
     }
