@@ -89,14 +89,15 @@ record ScanMeasurements(Path work, Path tree, int directories, int filesEach, in
     /** Creates a user who may write one directory, and returns the options that import into it. */
     private List<String> optionsOfNewUser(ServerProcess server) throws IOException, SQLException {
         String password = UUID.randomUUID().toString();
-        for (String sql : List.of("CREATE USER root SUPERUSER PASSWORD '%s'", "CREATE USER ada PASSWORD '%s'",
-                "INSERT INTO files (path, type) VALUES ('/ada', 'DIRECTORY')",
-                "GRANT ALL ON DIRECTORY '/ada' TO ada")) {
-            try (Connection connection = DriverManager
-                    .getConnection("jdbc:nokv://" + server.addresses().get("jdbc") + "/default", "root", password);
-                    Statement statement = connection.createStatement()) {
-                statement.execute(sql.replace("%s", password));
-            }
+        try (Connection connection = server.connect(); Statement statement = connection.createStatement()) {
+            statement.execute("CREATE USER root SUPERUSER PASSWORD '" + password + "'");
+        }
+        String url = "jdbc:nokv://" + server.addresses().get("jdbc") + "/default";
+        try (Connection connection = DriverManager.getConnection(url, "root", password);
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE USER ada PASSWORD '" + password + "'");
+            statement.execute("INSERT INTO files (path, type) VALUES ('/ada', 'DIRECTORY')");
+            statement.execute("GRANT ALL ON DIRECTORY '/ada' TO ada");
         }
         return List.of("--path", "/ada/tree", "--addr", String.valueOf(server.addresses().get("grpc")), "--user", "ada",
                 "--password-file", Files.writeString(work.resolve("password"), password).toString());
