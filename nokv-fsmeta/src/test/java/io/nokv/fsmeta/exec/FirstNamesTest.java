@@ -87,7 +87,7 @@ class FirstNamesTest {
         return events;
     }
 
-    /** Returns a change, and applies it to {@code names}. Of ten changes, {@code links} add a name. */
+    /** Returns a change, and applies it to {@code names}. It adds a name in {@code links} of ten calls. */
     private static Mutation change(Random random, long file, List<FileName> names, int links) {
         FileName fresh = FileName.of(Long.toHexString(random.nextLong()));
         int kind = random.nextInt(10);
