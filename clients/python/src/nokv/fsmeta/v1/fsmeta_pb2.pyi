@@ -3999,12 +3999,14 @@ class SyncResponse(_message.Message):
     def __init__(self, leader: _Optional[int] = ...) -> None: ...
 
 class TransactRequest(_message.Message):
-    __slots__ = ["request_id", "steps"]
+    __slots__ = ["omit_file_entries", "request_id", "steps"]
+    OMIT_FILE_ENTRIES_FIELD_NUMBER: _ClassVar[int]
     REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
     STEPS_FIELD_NUMBER: _ClassVar[int]
+    omit_file_entries: bool
     request_id: RequestId
     steps: _containers.RepeatedCompositeFieldContainer[TransactStep]
-    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., steps: _Optional[_Iterable[_Union[TransactStep, _Mapping]]] = ...) -> None: ...
+    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., steps: _Optional[_Iterable[_Union[TransactStep, _Mapping]]] = ..., omit_file_entries: bool = ...) -> None: ...
 
 class TransactResponse(_message.Message):
     __slots__ = ["results"]

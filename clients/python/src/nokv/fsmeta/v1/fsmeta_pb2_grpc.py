@@ -1700,7 +1700,7 @@ class FSMetadataServicer(object):
 
     def FinalizeUpgrade(self, request, context):
         """Activates the newest storage format and private files, as `nokv upgrade` does. Only administrators can call it. Errors: NOT_PERMITTED,
-        UNSUPPORTED if a server of the database may run an earlier release, LOCKED during a dump of a PostgreSQL store.
+        UNSUPPORTED if a server of the database may run an earlier release, or during a dump of a PostgreSQL store.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -22,9 +22,10 @@ import java.util.function.Supplier;
  *     It is not verified, and grants no rights
  * @param leaseHolder the holder of {@linkplain DirectoryLease directory leases} that applies a change to its own copies, so that they are not recalled;
  *     0 for none
+ * @param omitsFileEntries whether the results of a transaction may lack the entries that are not directories. A load then stores and receives far fewer bytes
  */
 public record CallContext(long asyncLeader, Identity identity, long maxStalenessMillis, long era, Actor actor,
-        ResponseLimit responseLimit, boolean isRetry, String onBehalfOf, long leaseHolder) {
+        ResponseLimit responseLimit, boolean isRetry, String onBehalfOf, long leaseHolder, boolean omitsFileEntries) {
     /** Ten minutes: well within the time for which versions are kept. */
     public static final long MOST_STALENESS_MILLIS = 600_000;
     /** The limit on the characters of {@link #onBehalfOf}. */
@@ -44,6 +45,13 @@ public record CallContext(long asyncLeader, Identity identity, long maxStaleness
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "the principal of a change must have at most "
                     + MAX_ON_BEHALF_OF_LENGTH + " characters and no NUL; this one has " + onBehalfOf.length());
         }
+    }
+
+    /** Creates a context whose transactions return all entries. */
+    public CallContext(long asyncLeader, Identity identity, long maxStalenessMillis, long era, Actor actor,
+            ResponseLimit responseLimit, boolean isRetry, String onBehalfOf, long leaseHolder) {
+        this(asyncLeader, identity, maxStalenessMillis, era, actor, responseLimit, isRetry, onBehalfOf, leaseHolder,
+                false);
     }
 
     /** Creates a context without a lease holder. */
@@ -77,52 +85,57 @@ public record CallContext(long asyncLeader, Identity identity, long maxStaleness
     public static CallContext of(Identity who) {
         return new CallContext(current().asyncLeader, who, current().maxStalenessMillis, current().era,
                 current().actor, current().responseLimit, current().isRetry, current().onBehalfOf,
-                current().leaseHolder);
+                current().leaseHolder, current().omitsFileEntries);
     }
 
     public CallContext withAsyncLeader(long leader) {
         return leader == asyncLeader
                 ? this
                 : new CallContext(leader, identity, maxStalenessMillis, era, actor, responseLimit, isRetry, onBehalfOf,
-                        leaseHolder);
+                        leaseHolder, omitsFileEntries);
     }
 
     public CallContext withMaxStalenessMillis(long millis) {
         return millis == maxStalenessMillis
                 ? this
                 : new CallContext(asyncLeader, identity, millis, era, actor, responseLimit, isRetry, onBehalfOf,
-                        leaseHolder);
+                        leaseHolder, omitsFileEntries);
     }
 
     public CallContext withEra(long other) {
         return new CallContext(asyncLeader, identity, maxStalenessMillis, other, actor, responseLimit, isRetry,
-                onBehalfOf, leaseHolder);
+                onBehalfOf, leaseHolder, omitsFileEntries);
     }
 
     public CallContext withActor(Actor other) {
         return new CallContext(asyncLeader, identity, maxStalenessMillis, era, other, responseLimit, isRetry,
-                onBehalfOf, leaseHolder);
+                onBehalfOf, leaseHolder, omitsFileEntries);
     }
 
     public CallContext withResponseLimit(ResponseLimit limit) {
         return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, limit, isRetry, onBehalfOf,
-                leaseHolder);
+                leaseHolder, omitsFileEntries);
     }
 
     public CallContext withOnBehalfOf(String principal) {
         return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, responseLimit, isRetry,
-                principal, leaseHolder);
+                principal, leaseHolder, omitsFileEntries);
     }
 
     public CallContext withLeaseHolder(long holder) {
         return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, responseLimit, isRetry,
-                onBehalfOf, holder);
+                onBehalfOf, holder, omitsFileEntries);
+    }
+
+    public CallContext omittingFileEntries() {
+        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, responseLimit, isRetry,
+                onBehalfOf, leaseHolder, true);
     }
 
     /** Returns this context, marked as {@linkplain #isRetry a retry}. */
     public CallContext asRetry() {
         return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, responseLimit, true, onBehalfOf,
-                leaseHolder);
+                leaseHolder, omitsFileEntries);
     }
 
     /** Returns the id of the actor, or {@link Principals#NO_ID} without one. */

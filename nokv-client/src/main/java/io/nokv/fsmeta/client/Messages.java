@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.client;
 
 import com.google.protobuf.ByteString;
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
@@ -71,6 +72,7 @@ final class Messages {
 
     static TransactRequest transact(List<? extends Operation> steps, RequestId id) {
         TransactRequest.Builder out = TransactRequest.newBuilder()
+                .setOmitFileEntries(CallContext.current().omitsFileEntries())
                 .setRequestId(WireRequests.id(id));
         for (Operation step : steps) {
             out.addSteps(WireRequests.step(step));

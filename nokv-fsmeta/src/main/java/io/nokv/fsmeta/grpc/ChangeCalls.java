@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.grpc;
 
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -145,7 +146,10 @@ final class ChangeCalls {
         }
         TransactResponse.Builder out = TransactResponse.newBuilder();
         RequestId id = q.hasRequestId() ? WireRequests.id(q.getRequestId()) : null;
-        for (MutationResult result : namespace.transact(steps, id)) {
+        CallContext context = q.getOmitFileEntries()
+                ? CallContext.current().omittingFileEntries()
+                : CallContext.current();
+        for (MutationResult result : context.call(() -> namespace.transact(steps, id))) {
             out.addResults(WireValues.result(result));
         }
         return out.build();

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.management.ThreadMXBean;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
@@ -47,6 +48,21 @@ class SiblingBatchTest {
 
     private static List<Mutation> creates(long parent, long size, String... names) {
         return Arrays.stream(names).map(name -> create(parent, name, size, 0)).toList();
+    }
+
+    @Test
+    void aCallerCanOmitTheEntriesOfFilesFromTheResults() {
+        try (NamespaceUnderTest fs = NamespaceUnderTest.open(ports -> TestStore.openStaging(ports, 200))) {
+            List<Mutation> steps = new ArrayList<>(creates(ROOT, 1, "a", "b"));
+            steps.add(new Mutation.Create(MOUNT, ROOT, FileName.of("c"), NewInode.directory(0755)));
+            steps.add(create(Mutation.resultOf(2), "d", 1, 0));
+            List<MutationResult> results = CallContext.current().omittingFileEntries()
+                    .call(() -> fs.namespace().transact(steps, null));
+            assertEquals(List.of(true, false, true, false),
+                    results.stream().map(result -> result.entry() != null).toList());
+            assertEquals(3, list(fs, ROOT).size());
+            assertEquals(1, list(fs, results.get(2).entry().inode()).size());
+        }
     }
 
     @Test

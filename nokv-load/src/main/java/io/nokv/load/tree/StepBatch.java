@@ -1,5 +1,6 @@
 package io.nokv.load.tree;
 
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -80,7 +81,10 @@ final class StepBatch {
         if (steps.isEmpty()) {
             return inode;
         }
-        List<MutationResult> results = execute();
+        // Only the caller that resolves a reference needs the entry of a file.
+        List<MutationResult> results = inode < 0
+                ? execute()
+                : CallContext.current().omittingFileEntries().call(this::execute);
         for (Created created : directories) {
             created.directory.inode = results.isEmpty() ? 0 : results.get(created.step).entry().inode();
         }

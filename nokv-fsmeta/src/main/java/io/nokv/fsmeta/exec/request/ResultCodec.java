@@ -32,6 +32,7 @@ final class ResultCodec {
     private static final int HAS_FACTS = 64;
     private static final int HAS_CREATOR = 128;
     private static final int MAX_REFUSAL_BYTES = 1 << 16;
+    private static final MutationResult NO_ENTRY = new MutationResult(0, null, null, false);
 
     private ResultCodec() {}
 
@@ -141,6 +142,13 @@ final class ResultCodec {
                 (code & HAS_FACTS) == 0 ? SourceFacts.NONE : SourceFacts.read(in, 0),
                 (code & HAS_CREATOR) == 0 ? Creator.NONE : Creator.read(in));
         return new Entry(parent, name.length == 0 ? null : FileName.of(name), attributes);
+    }
+
+    /** Returns a result without its entries, unless it is that of a directory or a refusal. */
+    static MutationResult withoutFile(MutationResult result) {
+        return result.entry() == null || result.entry().attributes().isDirectory() || result.refusal() != null
+                ? result
+                : NO_ENTRY;
     }
 
     /** The results of a transaction that committed at {@code version}: what it changed itself has that version. */

@@ -262,6 +262,10 @@ public final class Transactions {
         } else {
             SiblingBatch.applyChecked(changes, StepReferences.withKnownParents(steps, results), results, single);
         }
+        if (CallContext.current().omitsFileEntries() && !results.isEmpty()) {
+            // A client learns its route from the first result.
+            results.subList(1, results.size()).replaceAll(ResultCodec::withoutFile);
+        }
         ResponseLimit limit = CallContext.current().responseLimit();
         if (limit != null) {
             // The version is not known yet. Every real one has the same encoded length as this one.
