@@ -4,8 +4,6 @@ import io.nokv.base.format.StorageFormat;
 import io.nokv.fsmeta.api.FormatStatus;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.UpgradeCheck;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
@@ -64,7 +62,7 @@ final class UpgradeCommand implements Callable<Integer> {
                 return ExitCode.OK;
             }
             // An interrupted finalization can have activated the format already.
-            int active = activate(open.namespace());
+            int active = open.namespace().finalizeUpgrade(keepsShared).active();
             terminal.out().println(before.isPending()
                     ? "finalized the upgrade: the database has format " + active
                             + ", which earlier releases cannot open"
@@ -92,19 +90,6 @@ final class UpgradeCommand implements Callable<Integer> {
             } while (from != 0);
         }
         return count;
-    }
-
-    private int activate(Namespace namespace) {
-        try {
-            return namespace.finalizeUpgrade(keepsShared).active();
-        } catch (NamespaceException e) {
-            if (e.reason() != Reason.LOCKED) {
-                throw e;
-            }
-            // A server reports the details of this reason only in its log.
-            throw new CommandFailure(ExitCode.UNAVAILABLE, "cannot finalize the upgrade while another program, such as"
-                    + " pg_dump, uses the tables of the store; try again when it has finished");
-        }
     }
 
     private OpenNamespace open() {

@@ -10,6 +10,10 @@ import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.WriteBatch;
 import io.nokv.raft.region.KeyRange;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +64,13 @@ public record BackupReader(SliceIndex index, LayerStore store, @Nullable Rewind 
         WriteBatch fences = new WriteBatch();
         fences().forEach((fence, value) -> fences.put(Family.LOCAL, fence.key(), value));
         engine.write(fences, Durability.FSYNC);
+    }
+
+    /** Returns the layers that {@link #copy} reads for some ranges. */
+    public Set<String> layersOf(List<KeyRange> ranges) {
+        return IntStream.range(0, index.slices().size())
+                .filter(i -> ranges.stream().anyMatch(range -> !index.rangeOf(i).intersect(range).isEmpty()))
+                .mapToObj(index.slices()::get).flatMap(slice -> slice.layers().stream()).collect(Collectors.toSet());
     }
 
     /** Writes the rows of {@code range}. They are durable with the caller's next synced write. */

@@ -38,15 +38,15 @@ public final class Finalization {
     /**
      * Stores the format. Idempotent.
      *
-     * @throws NokvException UNSUPPORTED_VERSION if a server of an earlier release has a lease; LOCKED if another session
-     *         keeps the tables locked
+     * @throws NokvException UNSUPPORTED_VERSION if a server of an earlier release has a lease, or if another session keeps the tables locked
      */
     static void run(Lease lease) {
         lease.requireNotEnded();
         for (int attempt = 1; !lease.connections.call(Finalization::tryCommit); attempt++) {
             if (attempt == MAX_ATTEMPTS) {
-                throw new NokvException(FailureCode.LOCKED, "cannot finalize the upgrade while another session, such as"
-                        + " pg_dump, uses the tables of the PostgreSQL schema nokv; try again when it has finished");
+                throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
+                        "cannot finalize the upgrade while another session, such as"
+                                + " pg_dump, uses the tables of the PostgreSQL schema nokv; try again when it has finished");
             }
             lease.ports.scheduler().pause(PAUSE_NANOS);
         }

@@ -31,10 +31,12 @@ import io.nokv.kv.store.WriteSet;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.vfs.MemVfs;
+import io.nokv.raft.region.KeyRange;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
@@ -147,6 +149,10 @@ class ClusterExportTest {
             assertEquals(2, changes(restored, first, restored.readVersion()).size());
             assertEquals(changes(kv(), first, last), changes(restored, first, last));
         }
+        BackupReader reader = new BackupReader(index, layers);
+        assertEquals(Set.copyOf(index.slices().getLast().layers()),
+                reader.layersOf(List.of(index.rangeOf(index.slices().size() - 1))));
+        assertTrue(reader.layersOf(List.of(KeyRange.ALL)).size() > index.slices().getLast().layers().size());
         assertEquals(FailureCode.INVALID_ARGUMENT, assertThrows(NokvException.class, () -> {
             try (ClusterExport export = kv().export()) {
                 export.read(new byte[]{1, 2, 3});

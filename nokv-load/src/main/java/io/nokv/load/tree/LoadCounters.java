@@ -12,6 +12,8 @@ public final class LoadCounters {
     public final LongAdder read = new LongAdder();
     /** Entries that were passed on to be compared and written. */
     public final LongAdder merged = new LongAdder();
+    /** Those of them whose changes have been committed. */
+    public final LongAdder committed = new LongAdder();
     public final LongAdder created = new LongAdder();
     public final LongAdder updated = new LongAdder();
     public final LongAdder deleted = new LongAdder();

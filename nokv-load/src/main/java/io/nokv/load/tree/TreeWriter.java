@@ -48,6 +48,8 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
         /** The paths whose files may have kept labels. */
         private final List<String> returning = new ArrayList<>();
         private int weight;
+        /** The entries that count as {@link LoadCounters#merged}. */
+        private int entries;
     }
 
     private final WriteContext context;
@@ -81,6 +83,7 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
     @Override
     public void accept(PathEntry entry) {
         context.counters().merged.increment();
+        window.entries++;
         if (entry.linkTo == null && !entry.isDirectory()) {
             context.counters().bytes.add(entry.initialSize());
         }
@@ -263,6 +266,7 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
         new LinkWrites(context, top.inode).write(written.links);
         directories.complete(written.closed);
         context.scan().kept().restore(context, top.inode, written.returning);
+        context.counters().committed.add(written.entries);
     }
 
     /** Writes everything that is left, and returns the entry of the top directory, or null if the stream had none. */

@@ -77,8 +77,11 @@ class TreeWriterTest {
         try (TreeWriter writer = new TreeWriter(into, TargetDirectory.existing(into, MOUNT, new byte[]{'/'}, false),
                 MIRROR, SOURCE, counters)) {
             source.accept(writer);
+            assertTrue(counters.merged.sum() == 0 || counters.committed.sum() < counters.merged.sum(),
+                    "the last entries are not committed yet");
             writer.finish();
         }
+        assertEquals(counters.merged.sum(), counters.committed.sum());
         return counters;
     }
 

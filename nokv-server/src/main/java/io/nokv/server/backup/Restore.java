@@ -71,7 +71,7 @@ public final class Restore {
         }
     }
 
-    /** As {@link #whole}, but makes {@code directory} that of the node which {@code config} describes, with only its share of the rows. */
+    /** As {@link #whole}, but makes {@code directory} that of the node which {@code config} describes, with only its share of the rows. It reads no others. */
     public static ClusterRestore.Share asNode(BackupDirectory backups, RestorePoint point, Path directory,
             NokvConfig config, BlobRestore blobs) {
         Backup backup = point.backup();
@@ -80,8 +80,10 @@ public final class Restore {
                     + " was taken from a single server; "
                     + "restore it without --as-node, and then join the other nodes to that server");
         }
-        requireWhole(backups, backup);
+        requireIntact(backups, backup, List.of(backup.parts().getLast()));
         return ClusterRestore.run(rows(backups, point), backup.directoryLayout(), directory, config,
+                layers -> requireIntact(backups, backup,
+                        backup.parts().stream().filter(part -> layers.contains(part.file())).toList()),
                 () -> blobs.run(backups, backup, directory));
     }
 
@@ -136,8 +138,12 @@ public final class Restore {
     }
 
     private static void requireWhole(BackupDirectory backups, Backup backup) {
+        requireIntact(backups, backup, backup.parts());
+    }
+
+    private static void requireIntact(BackupDirectory backups, Backup backup, List<Part> parts) {
         DirectoryRestore.checkLayout(backup.directoryLayout());
-        List<String> damages = backups.verify(backup);
+        List<String> damages = parts.stream().flatMap(part -> backups.verify(part, _ -> {}).stream()).toList();
         if (!damages.isEmpty()) {
             throw new NokvException(FailureCode.CORRUPTION, "nothing was restored, because the backup " + backup.name()
                     + " is damaged: " + String.join("; ", damages));

@@ -36,6 +36,8 @@ final class PeerPort implements AutoCloseable {
             NettyServerBuilder builder = NettyServerBuilder
                     .forAddress(new InetSocketAddress(address.getHostString(), address.getPort()), options.accepting())
                     .directExecutor()
+                    .permitKeepAliveTime(GrpcServerOptions.defaults().minKeepAliveMillis(), TimeUnit.MILLISECONDS)
+                    .permitKeepAliveWithoutCalls(true)
                     .addService(ServerInterceptors.intercept(calls.service(),
                             ServerIdHeader.require(this::id)))
                     .addService(ServerInterceptors.intercept(

@@ -175,11 +175,11 @@ public final class LoadCommand implements Callable<Integer> {
     }
 
     private String status() {
-        long merged = counters.merged.sum();
+        long committed = counters.committed.sum();
         if (total == 0) {
             return String.format(Locale.ROOT, "reading and sorting: %,d rows", counters.read.sum());
         }
-        return (terminal.interactiveOutput() ? StatusLine.bar(merged, total) : "loading: ")
-                + String.format(Locale.ROOT, "%,d of %,d entries", merged, total);
+        return (terminal.interactiveOutput() ? StatusLine.bar(committed, total) : "loading: ")
+                + String.format(Locale.ROOT, "%,d of %,d entries", committed, total);
     }
 }

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -117,6 +118,7 @@ class SpreadBackupTest {
             backUp(cluster.node(2));
         }
         try (TestCluster cluster = TestCluster.stopped(directory.resolve("new"), 3)) {
+            assertDamageIsFoundBeforeAnyWrite(cluster);
             restoreAndStart(cluster);
             cluster.awaitReady();
             String url = ClusterChecks.url(cluster.node(3));
@@ -180,6 +182,21 @@ class SpreadBackupTest {
         Path config = Files.writeString(directory.resolve("nokv.json"), cluster.json(id));
         CapturedRun.of("restore", backups(), "--as-node", "--config", config.toString(), "--data", data.toString())
                 .expect(0);
+    }
+
+    private void assertDamageIsFoundBeforeAnyWrite(TestCluster cluster) throws IOException {
+        Path layer;
+        try (Stream<Path> files = Files.walk(Path.of(backups()))) {
+            layer = files.filter(file -> file.toString().endsWith(".rows")).findFirst().orElseThrow();
+        }
+        byte[] intact = Files.readAllBytes(layer);
+        Files.delete(layer);
+        Files.write(layer, new byte[intact.length]);
+        Path config = Files.writeString(directory.resolve("nokv.json"), cluster.json(1));
+        CapturedRun run = CapturedRun.of("restore", backups(), "--as-node", "--config", config.toString(), "--data",
+                cluster.data(1).toString());
+        assertTrue(run.code() != ExitCode.OK && run.err().contains("nothing was restored"), run.err());
+        Files.write(layer, intact);
     }
 
     private void restoreAndStart(TestCluster cluster) throws IOException {

@@ -103,7 +103,7 @@ final class ReversibleUpgradeTest {
             goBackAndUpgradeAgain();
             try (Connection dump = postgres.connect(address.database()); Statement statement = dump.createStatement()) {
                 statement.execute("BEGIN; LOCK nokv.servers IN ACCESS SHARE MODE");
-                assertContains("pg_dump", nokv("upgrade").expect(3).err());
+                assertContains("pg_dump", nokv("upgrade").expect(1).err());
                 try (ChildProcess _ = new ChildProcess(
                         ClassArchive.nokv().command("upgrade", "--addr", servers.get(0).address("grpc")),
                         directory.resolve("upgrade.log"))) {
