@@ -1,6 +1,7 @@
 package io.nokv.cluster;
 
 import io.nokv.base.error.Closer;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Ports;
 import io.nokv.cluster.health.LeadershipHandOver;
@@ -108,6 +109,7 @@ public final class NodeRuntime implements AutoCloseable {
         this.health = new NodeHealth(membership, regions, host::isNamespaceOpen, host::isolated, ports.scheduler());
         this.format = new FormatActivation(membership, gateways::live, network.peers(), rpc, kv.router(),
                 () -> health.isIsolated() || isStopping, ports);
+        rpc.routeBy(node -> format.requiredProtocol() < FormatFeature.DETOURS.format() ? node : health.nextHop(node));
         started.register(membership);
         started.register(health);
     }

@@ -43,6 +43,8 @@ final class HttpExchange implements Closeable {
     String session;
     /** Whether a response has stated the server's release. */
     boolean hasRelease;
+    /** Whether the server has reported that another node leads the tables of the session. */
+    boolean hasRemoteTables;
     /** The notices in the headers of the last response. */
     final List<String> notices = new ArrayList<>();
 
@@ -178,6 +180,7 @@ final class HttpExchange implements Closeable {
                 case "transfer-encoding" -> chunked = value.contains("chunked");
                 case "x-nokv-notice" -> notices.add(decoded(header.substring(colon + 1).trim()));
                 case "x-nokv-session" -> session = value;
+                case "x-nokv-remote-tables" -> hasRemoteTables = true;
                 case ProductRelease.HEADER -> hasRelease = true;
                 case "connection" -> keep = keep && !value.contains("close");
                 default -> {

@@ -78,6 +78,21 @@ final class HttpLink implements DatabaseLink {
         service = new RemoteProtobufService(this::send, new LeanTranslation());
     }
 
+    /** Sets the server that is tried first. Call it before the first request. */
+    void startAt(ServerAddress first) {
+        server = first;
+    }
+
+    ServerAddress server() {
+        return server;
+    }
+
+    /** Returns whether another node leads the tables of the session that has just been opened. */
+    boolean hasRemoteTables() {
+        HttpExchange current = exchange;
+        return current != null && current.hasRemoteTables;
+    }
+
     /** The id that requests name in their header. */
     void name(String id) {
         connectionId = id;

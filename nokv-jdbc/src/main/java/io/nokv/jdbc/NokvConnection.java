@@ -72,6 +72,10 @@ final class NokvConnection extends RefusingConnection {
         }
     }
 
+    DatabaseLink link() {
+        return link;
+    }
+
     boolean hasDefaultFetchSize() {
         return hasDefaultFetchSize;
     }

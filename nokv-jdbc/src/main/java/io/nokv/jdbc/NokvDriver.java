@@ -98,7 +98,17 @@ public final class NokvDriver extends UnregisteredDriver {
             return null;
         }
         ConnectionUrl parsed = ConnectionUrl.parse(url, info);
+        return parsed.kind().equals("remote") && parsed.servers().size() > 1
+                ? LeaderSearch.connect(parsed, first -> connect(url, parsed, first))
+                : connect(url, parsed, null);
+    }
+
+    /** @param first the server that is tried first, or null for the first one of the URL */
+    private NokvConnection connect(String url, ConnectionUrl parsed, ServerAddress first) throws SQLException {
         DatabaseLink link = open(parsed);
+        if (first != null && link instanceof HttpLink http) {
+            http.startAt(first);
+        }
         boolean opened = false;
         try {
             NokvConnection connection = new NokvConnection(this, (NokvFactory) factory,

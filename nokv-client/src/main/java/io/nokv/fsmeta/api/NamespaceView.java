@@ -199,6 +199,17 @@ public interface NamespaceView extends AutoCloseable {
     }
 
     /**
+     * Fetches the attributes, names and extended attributes of some inodes in a few rounds of calls, if their rows are on other machines. Later reads of
+     * single inodes are then served from memory. It changes no result.
+     *
+     * @param withContents whether to fetch the contents too, without their extents
+     * @return false if the rows are local, or too few to be fetched together
+     */
+    default boolean prefetchInodes(String mount, Collection<Long> inodes, boolean withContents) {
+        return false;
+    }
+
+    /**
      * Returns a way to scan some rows of a permanent table in the regions, or null if the caller should read them itself. In the view of each part,
      * {@link TableReader#scan} returns only that part.
      *

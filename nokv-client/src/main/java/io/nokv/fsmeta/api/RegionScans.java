@@ -58,8 +58,9 @@ public interface RegionScans {
      * Returns the parts in the order in which a local scan reads their rows. Together they cover every row once.
      *
      * @param request returns the request of the next call; any thread may call it
+     * @param suffix follows the request in every call. A large one travels to each node only once
      * @param eager whether the caller will read all parts, so that many regions should start at once
      * @param tick runs periodically during a wait, and may throw to end it
      */
-    Rows<Part> run(Supplier<byte[]> request, boolean eager, Runnable tick);
+    Rows<Part> run(Supplier<byte[]> request, byte[] suffix, boolean eager, Runnable tick);
 }

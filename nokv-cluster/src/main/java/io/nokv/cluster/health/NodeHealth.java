@@ -92,6 +92,17 @@ public final class NodeHealth implements AutoCloseable {
         return isolated && (now == null || !reaches(now, regions.rootLeader()));
     }
 
+    /** Returns the coordinator if only the link to a node is broken, and otherwise that node. Does not block. */
+    public long nextHop(long node) {
+        Joined now = joined;
+        if (now == null || now.peers.responds(node) || now.peers.isHeard(node)) {
+            return node;
+        }
+        long coordinator = regions.rootLeader();
+        return coordinator == 0 || coordinator == now.store.storeId() || !now.peers.responds(coordinator)
+                || regions.control().isUnreachable(node) ? node : coordinator;
+    }
+
     /** Returns why the node cannot serve clients, or null if it can. Does not block. */
     public @Nullable String reasonNotReady() {
         Joined now = joined;

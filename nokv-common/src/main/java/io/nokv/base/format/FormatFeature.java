@@ -18,6 +18,10 @@ public enum FormatFeature {
     DIRECTORY_DIGESTS(10, "the digest of an imported directory"),
     /** An earlier release would misread the facts of such an inode. */
     LINK_COUNTS_AND_UNKNOWN_ATIMES(10, "a source's link count or an unknown access time"),
+    /** An earlier release does not know the call. */
+    SHARED_FRAGMENT_PARTS(10, "a fragment whose parameters travel to each node once"),
+    /** An earlier release does not forward calls. */
+    DETOURS(10, "a call through the coordinator"),
     ;
 
     private final int format;

@@ -136,7 +136,8 @@ public final class Router {
             }
             recover(key, route,
                     new NokvException(FailureCode.OVERLOADED,
-                            "the cluster has no leader" + (route == null ? "" : " for region " + route.region().id())),
+                            "this node knows no leader of "
+                                    + (route == null ? "a region" : "region " + route.region().id())),
                     patience);
         }
     }

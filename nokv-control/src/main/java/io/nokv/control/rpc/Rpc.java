@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -19,22 +20,33 @@ import java.util.stream.Stream;
  *
  * <pre>
  * request = u8:call body
+ *         | u8:3 varint:node request
  * answer  = u8:0 body | u8:1 text:code text:message [u8:1]
  * </pre>
  *
- * <p>The optional last byte marks a {@link RegionUnavailable}.
+ * <p>The optional last byte marks a {@link RegionUnavailable}. The second form of a request is a <i>detour</i>: its receiver forwards the
+ * inner request, and returns the answer.
  */
 public final class Rpc {
     private static final System.Logger LOG = System.getLogger(Rpc.class.getName());
     private static final int REGION_UNAVAILABLE = 1;
+    private static final int DETOUR = 3;
+    /** This exceeds the deadline of every call, so it only ends the wait for a request that its sender has given up. */
+    private static final long DETOUR_NANOS = 120_000_000_000L;
 
     private final NodeCalls calls;
     private final Scheduler scheduler;
     private final Map<Integer, BiConsumer<ByteReader, ByteWriter>> handlers = new ConcurrentHashMap<>();
+    private volatile LongUnaryOperator nextHop = LongUnaryOperator.identity();
 
     public Rpc(NodeCalls calls, Scheduler scheduler) {
         this.calls = calls;
         this.scheduler = scheduler;
+    }
+
+    /** Sets the function that returns the node through which a node is reached, or that node itself. It must not wait. */
+    public void routeBy(LongUnaryOperator function) {
+        nextHop = function;
     }
 
     /** Answers {@code call} with {@code handler}, which may wait. */
@@ -46,15 +58,16 @@ public final class Rpc {
 
     /** Sends a request as {@link NodeCalls#call} does. A caller that gives up fails the promise. */
     public <Q, A> Promise<A> send(long node, Call<Q, A> call, Q request) {
-        ByteWriter out = new ByteWriter(128).u8(call.id());
-        call.request().write(out, request);
+        long hop = nextHop.applyAsLong(node);
+        ByteWriter out = hop == node ? new ByteWriter(128) : new ByteWriter(128).u8(DETOUR).varint(node);
+        call.request().write(out.u8(call.id()), request);
         Promise<A> answer = scheduler.promise();
         if (out.size() > NodeCalls.MAX_REQUEST_BYTES) {
             answer.fail(new NokvException(FailureCode.TOO_LARGE, "transaction of " + out.size()
                     + " bytes exceeds the cluster's limit of " + NodeCalls.MAX_REQUEST_BYTES + " bytes"));
             return answer;
         }
-        Promise<byte[]> sent = calls.call(node, out.finish());
+        Promise<byte[]> sent = calls.call(hop, out.finish());
         sent.whenDone((bytes, failure) -> {
             if (failure != null) {
                 answer.fail(failure);
@@ -103,6 +116,9 @@ public final class Rpc {
         try {
             ByteReader in = new ByteReader(request);
             int id = in.u8();
+            if (id == DETOUR) {
+                return forward(in.varint(), in.rest());
+            }
             BiConsumer<ByteReader, ByteWriter> handler = handlers.get(id);
             if (handler == null) {
                 throw new NokvException(FailureCode.OVERLOADED, "this node does not support the internal call " + id
@@ -121,6 +137,16 @@ public final class Rpc {
         } catch (RuntimeException | AssertionError e) {
             LOG.log(System.Logger.Level.ERROR, "cannot handle a request from another node", e);
             return failure(new NokvException(FailureCode.INTERNAL, e.toString()));
+        }
+    }
+
+    private byte[] forward(long node, byte[] request) {
+        Promise<byte[]> answer = calls.call(node, request);
+        Scheduler.Timer timer = scheduler.after(DETOUR_NANOS, "call-timeout", () -> answer.fail(noAnswer(node)));
+        try {
+            return answer.await();
+        } finally {
+            timer.cancel();
         }
     }
 

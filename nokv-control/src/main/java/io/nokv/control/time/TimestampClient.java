@@ -6,6 +6,8 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.Promise;
 import io.nokv.base.system.WaitFree;
+import io.nokv.control.route.Route;
+import io.nokv.control.route.RouteCache;
 import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Patience;
 import io.nokv.control.time.TimestampMessages.Answer;
@@ -41,6 +43,7 @@ public final class TimestampClient {
     private final Ports ports;
     private final Supplier<@Nullable TimestampService> local;
     private final RootPositions positions;
+    private final RouteCache routes;
     private final Router.Endpoint<Request, Response> root;
     private final ChangeMarks marks = new ChangeMarks(Timestamp.ZERO);
     private final LongAdder requests = new LongAdder();
@@ -64,6 +67,7 @@ public final class TimestampClient {
             RootPositions positions) {
         this.ports = ports;
         this.positions = positions;
+        this.routes = router.routes();
         this.local = local;
         this.root = router.endpoint(TimestampMessages.CALL, (region, _, request) -> {
             TimestampService service = local.get();
@@ -120,6 +124,12 @@ public final class TimestampClient {
     public Timestamp now(boolean wantsPosition, Patience patience) {
         Timestamp version = localVersion();
         return version != null ? version : await(List.of(), true, wantsPosition, patience).version;
+    }
+
+    /** Sends the request of {@link #now(Patience)}, and returns the wait for its result. */
+    public Supplier<Timestamp> requestNow(Patience patience) {
+        Waiter mine = send(List.of(), true, false);
+        return () -> await(mine, patience).version;
     }
 
     /** Returns null unless this node leads the root and knows all its marks. */
@@ -196,14 +206,25 @@ public final class TimestampClient {
     }
 
     private Result await(List<Stamp.Request> commits, boolean present, boolean wantsPosition, Patience patience) {
+        return await(send(commits, present, wantsPosition), patience);
+    }
+
+    private Waiter send(List<Stamp.Request> commits, boolean present, boolean wantsPosition) {
         Waiter mine = new Waiter(commits, present, wantsPosition, ports.scheduler().promise());
         if (!answerLocally(mine)) {
             WaitFree.refuse();
             enqueue(mine);
-            while (!patience.await(mine.result, LOOK_NANOS)) {
-                if (patience.isOver()) {
-                    mine.result.fail(patience.failure("the cluster has no leader"));
-                }
+        }
+        return mine;
+    }
+
+    private Result await(Waiter mine, Patience patience) {
+        while (!patience.await(mine.result, LOOK_NANOS)) {
+            if (patience.isOver()) {
+                Route route = routes.get(Bytes.EMPTY);
+                mine.result.fail(patience.failure(route == null || route.leader() == 0
+                        ? "cannot get a timestamp: this node knows no leader of the root region"
+                        : "cannot get a timestamp: node " + route.leader() + " has not responded in time"));
             }
         }
         return mine.result.await();

@@ -9,7 +9,9 @@ import io.nokv.base.codec.ByteReader;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.error.RegionUnavailable;
+import io.nokv.base.port.Promise;
 import io.nokv.base.system.ThreadScheduler;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -55,5 +57,31 @@ class RpcTest {
         assertEquals("any text", received(new RegionUnavailable("any text")).getMessage());
         ByteReader in = new ByteReader(response);
         assertEquals(List.of(1, "OVERLOADED", "any text"), List.of(in.u8(), Codec.TEXT.read(in), Codec.TEXT.read(in)));
+    }
+
+    @Test
+    void aDetourReturnsTheAnswerOrTheFailureOfTheTarget() {
+        Rpc target = new Rpc((_, _) -> scheduler.promise(), scheduler);
+        target.serve(CALL, value -> 100 / value);
+        Rpc coordinator = new Rpc((node, request) -> {
+            Promise<byte[]> answer = scheduler.promise();
+            if (node == 2) {
+                answer.complete(target.handle(request));
+            } else {
+                answer.fail(new NokvException(FailureCode.OVERLOADED, "not delivered"));
+            }
+            return answer;
+        }, scheduler);
+        List<Long> hops = new ArrayList<>();
+        Rpc caller = new Rpc((node, request) -> {
+            hops.add(node);
+            return scheduler.completed(coordinator.handle(request));
+        }, scheduler);
+        caller.routeBy(_ -> 1);
+
+        assertEquals(25, caller.send(2, CALL, 4L).await());
+        assertEquals(FailureCode.OVERLOADED,
+                assertThrows(NokvException.class, () -> caller.send(3, CALL, 4L).await()).code());
+        assertEquals(List.of(1L, 1L), hops);
     }
 }

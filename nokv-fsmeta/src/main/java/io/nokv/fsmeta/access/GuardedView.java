@@ -278,6 +278,12 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     }
 
     @Override
+    public boolean prefetchInodes(String mount, Collection<Long> inodes, boolean withContents) {
+        SubtreeView part = part(mount);
+        return part == null ? all.prefetchInodes(mount, inodes, withContents) : part.prefetch(inodes, withContents);
+    }
+
+    @Override
     public Rows<Entry> scanEntries(String mount, EntryRange range, boolean attributes) {
         SubtreeView part = part(mount);
         return part == null ? all.scanEntries(mount, range, attributes) : part.scanEntries(range, attributes);

@@ -20,6 +20,12 @@ final class SnapshotPlace {
         return fixed == null || exists(all, snapshot) ? snapshot.rootInode() : atPath(all, snapshot.mount(), fixed);
     }
 
+    /** Returns whether a snapshot is listed. A fixed one also is if the user sees the directory that has replaced its own. */
+    static boolean isListed(NamespaceView all, SubtreeView part, SnapshotInfo snapshot) {
+        SnapshotInfo.Fixed fixed = snapshot.fixed();
+        return part.has(snapshot.rootInode()) || (fixed != null && part.lists(atPath(all, part.mount(), fixed)));
+    }
+
     private static boolean exists(NamespaceView all, SnapshotInfo snapshot) {
         return all.batchGetAttr(snapshot.mount(), List.of(snapshot.rootInode())).getFirst() != null;
     }

@@ -174,6 +174,9 @@ final class SubtreeScans {
             private int next = from(inodes, first);
             private final int behind = end == 0 ? inodes.length : from(inodes, end);
             private Rows<InodeXattr> open;
+            /** The end of the inodes that have been offered for a prefetch. */
+            private int offered;
+            private boolean isPrefetched;
 
             @Override
             public InodeXattr next() {
@@ -186,8 +189,13 @@ final class SubtreeScans {
                     if (next >= behind) {
                         return null;
                     }
+                    if (next >= offered) {
+                        offered = Math.min(behind, next + BATCH);
+                        isPrefetched = all.prefetchInodes(mount, Arrays.stream(inodes, next, offered).boxed().toList(),
+                                false);
+                    }
                     long from = inodes[next++];
-                    while (next < behind && inodes[next] == inodes[next - 1] + 1) {
+                    while (next < (isPrefetched ? offered : behind) && inodes[next] == inodes[next - 1] + 1) {
                         next++;
                     }
                     open = all.scanXattrs(mount, from, inodes[next - 1] + 1);

@@ -45,11 +45,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongPredicate;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * The part of a mount that a user may see, at one version: some directories with everything below them. Membership is decided by inodes, so names
@@ -188,9 +188,21 @@ final class SubtreeView {
 
     /** Decides together whether the directories of some entries are visible, where single checks would each take round trips. */
     void prepareParents(List<Entry> entries) {
+        prepare(entries.stream().filter(Objects::nonNull).map(Entry::parent));
+    }
+
+    /** Implements {@link NamespaceView#prefetchInodes}, including the rows that decide whether the inodes are visible. */
+    boolean prefetch(Collection<Long> inodes, boolean withContents) {
+        if (!all.prefetchInodes(mount, inodes, withContents)) {
+            return false;
+        }
+        prepare(inodes.stream().filter(inode -> inode > 0).flatMap(inode -> all.parentsOf(mount, inode).stream()));
+        return true;
+    }
+
+    private void prepare(Stream<Long> directories) {
         List<Long> unknown = all.hasRegions()
-                ? entries.stream().filter(Objects::nonNull).map(Entry::parent).distinct()
-                        .filter(parent -> !visible.isKnown(parent)).toList()
+                ? directories.distinct().filter(directory -> !visible.isKnown(directory)).toList()
                 : List.of();
         if (!unknown.isEmpty()) {
             var _ = visiblePaths(all.pathsOfExisting(mount, unknown));
@@ -636,21 +648,9 @@ final class SubtreeView {
         if (showsWholeTrees()) {
             return tree;
         }
-        return new FilteredRows<>(tree, new Predicate<>() {
-            /** Entries below this depth are in a directory that may not be listed. */
-            private int deepest = isListable(directory) ? Integer.MAX_VALUE : 0;
-
-            @Override
-            public boolean test(TreeEntry next) {
-                if (next.depth() > deepest) {
-                    return false;
-                }
-                Attributes found = next.entry().attributes();
-                deepest = found.isDirectory() && ((privacy != null && found.excludes(privacy.login()))
-                        || (modes != null && !modes.mayList(found))) ? next.depth() : Integer.MAX_VALUE;
-                return true;
-            }
-        });
+        return new FilteredRows<>(tree, new ListableEntries(isListable(directory),
+                found -> (privacy != null && found.excludes(privacy.login()))
+                        || (modes != null && !modes.mayList(found))));
     }
 
     List<Quota> quotas() {
@@ -671,10 +671,8 @@ final class SubtreeView {
         return isUser.test(snapshot.owner()) ? snapshot : SnapshotPlace.withVisiblePath(all, this, snapshot);
     }
 
-    /** Returns whether a snapshot is listed. A fixed one also is if the user sees the directory that has replaced its own. */
     boolean shows(SnapshotInfo snapshot) {
-        SnapshotInfo.Fixed fixed = snapshot.fixed();
-        return has(snapshot.rootInode()) || (fixed != null && lists(SnapshotPlace.atPath(all, mount, fixed)));
+        return SnapshotPlace.isListed(all, this, snapshot);
     }
 
     boolean isAboveGrant(long directory) {

@@ -34,8 +34,8 @@ record VisibleBlocks(NamespaceView all, SubtreeView part, Runnable check) {
             RegionScans.@Nullable Paths paths) {
         RegionScans scans = all.treeInRegions(part.mount(), roots.stream().filter(part::has).toList(),
                 level -> filter.apply(part.retainListable(level)), paths);
-        return scans == null ? null : (request, eager, tick) -> new Rows<>() {
-            private final Rows<RegionScans.Part> parts = scans.run(request, eager, tick);
+        return scans == null ? null : (request, suffix, eager, tick) -> new Rows<>() {
+            private final Rows<RegionScans.Part> parts = scans.run(request, suffix, eager, tick);
 
             @Override
             public RegionScans.@Nullable Part next() {

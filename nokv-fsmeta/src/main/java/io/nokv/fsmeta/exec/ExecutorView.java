@@ -61,6 +61,7 @@ import io.nokv.fsmeta.exec.read.LevelScan;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PathWalk;
 import io.nokv.fsmeta.exec.read.Permissions;
+import io.nokv.fsmeta.exec.read.RowPrefetch;
 import io.nokv.fsmeta.exec.read.RowSamples;
 import io.nokv.fsmeta.exec.read.SubtreeEntries;
 import io.nokv.fsmeta.exec.read.TreeListing;
@@ -98,9 +99,14 @@ class ExecutorView implements NamespaceView {
     private Runnable releaseCache = () -> {};
     private boolean closed;
 
-    /** @param retention closed with the view; null when the view holds its version by itself */
+    /**
+     * Creates a view. A speculating statement gets no column cache, because only the leaders can check its rows.
+     *
+     * @param retention closed with the view; null when the view holds its version by itself
+     */
     ExecutorView(ViewSources sources, View view, Retention retention) {
-        this(sources, view, retention, sources == null ? null : sources.columns().get());
+        this(sources, view, retention,
+                sources == null || StatementScope.currentSpeculation() != null ? null : sources.columns().get());
     }
 
     private ExecutorView(ViewSources sources, View view, Retention retention, @Nullable ColumnCache cache) {
@@ -329,6 +335,11 @@ class ExecutorView implements NamespaceView {
     @Override
     public final boolean hasRemoteRegions(String mount) {
         return hasRegions() && call(() -> reads(mount).remote() != null);
+    }
+
+    @Override
+    public final boolean prefetchInodes(String mount, Collection<Long> inodes, boolean withContents) {
+        return view.remote() != null && call(() -> RowPrefetch.inodes(reads(mount), inodes, withContents));
     }
 
     @Override

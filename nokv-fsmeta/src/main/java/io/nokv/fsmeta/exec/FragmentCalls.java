@@ -65,17 +65,18 @@ final class FragmentCalls {
      * Returns the parts of some spans in key order.
      *
      * @param body appends the rest of the request for the keys of one region; any thread may call it
+     * @param suffix ends every request
      * @param computed returns the program's share of a region's result
      * @param declined returns the view in which the caller reads some spans itself
      */
-    Rows<Part> run(List<Span> spans, BiConsumer<Span, ByteWriter> body, boolean eager, Runnable tick,
+    Rows<Part> run(List<Span> spans, BiConsumer<Span, ByteWriter> body, byte[] suffix, boolean eager, Runnable tick,
             UnaryOperator<byte[]> computed, Function<List<Span>, NamespaceView> declined) {
         RemoteReads.Results results = remote.fragments(spans, writes, span -> {
             ByteWriter out = new ByteWriter().varint(reads.mount)
                     .bytes(reads.mountName.getBytes(StandardCharsets.UTF_8)).u8(source);
             body.accept(span, out);
             return out.finish();
-        }, eager);
+        }, suffix, eager);
         return new Rows<>() {
             @Override
             public @Nullable Part next() {

@@ -25,7 +25,8 @@ final class RowFragments {
         FragmentCalls calls = FragmentCalls.of(reads, FragmentCalls.ROWS, spans);
         return calls == null
                 ? null
-                : (request, eager, tick) -> calls.run(spans, (_, out) -> out.raw(request.get()), eager, tick,
+                : (request, suffix, eager, tick) -> calls.run(spans, (_, out) -> out.raw(request.get()), suffix, eager,
+                        tick,
                         result -> result, declined -> new Slice(new SpanView(reads.view, declined), reads.mount, null));
     }
 

@@ -80,7 +80,7 @@ public final class TableFragments implements RegionScans {
     }
 
     @Override
-    public Rows<Part> run(Supplier<byte[]> request, boolean eager, Runnable tick) {
+    public Rows<Part> run(Supplier<byte[]> request, byte[] suffix, boolean eager, Runnable tick) {
         boolean hasTrash = !reads.hidden(true).equals(NamespaceReads.NONE);
         long[] trashed = hasTrash && listsTrash ? listTrash() : null;
         return calls.run(spans, (span, out) -> {
@@ -89,8 +89,9 @@ public final class TableFragments implements RegionScans {
                 writeTrashed(out, trashed, span);
             }
             out.raw(request.get());
-        }, eager, tick, result -> result, declined -> new TableSlice(reads.view, reads.mount, reads.mountName, table,
-                new SpanView(reads.view, declined), reads::hidden, null));
+        }, suffix, eager, tick, result -> result,
+                declined -> new TableSlice(reads.view, reads.mount, reads.mountName, table,
+                        new SpanView(reads.view, declined), reads::hidden, null));
     }
 
     private long[] listTrash() {

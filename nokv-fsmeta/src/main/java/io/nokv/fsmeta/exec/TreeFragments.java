@@ -82,13 +82,13 @@ final class TreeFragments implements RegionScans {
     }
 
     @Override
-    public Rows<Part> run(Supplier<byte[]> request, boolean eager, Runnable tick) {
+    public Rows<Part> run(Supplier<byte[]> request, byte[] suffix, boolean eager, Runnable tick) {
         List<Long> listed = roots.stream()
                 .filter(root -> wantedPaths == null || pendingPath(Inodes.group(root)).depth() < wantedPaths.maxDepth())
                 .toList();
         return new LevelScan<>(reads.mountName, listed, this::retainWanted,
                 (directories, subdirectories) -> new Level(ColumnReader.groupsOf(directories), subdirectories, request,
-                        tick));
+                        suffix, tick));
     }
 
     /** Applies the filter to a level, and discards the paths of the rejected directories. */
@@ -119,7 +119,7 @@ final class TreeFragments implements RegionScans {
         private final Rows<Part> parts;
         private @Nullable DirectorySlice declined;
 
-        Level(long[] groups, LongConsumer subdirectories, Supplier<byte[]> request, Runnable tick) {
+        Level(long[] groups, LongConsumer subdirectories, Supplier<byte[]> request, byte[] suffix, Runnable tick) {
             LevelPaths taken = wantedPaths == null ? null : takePaths(groups, wantedPaths.maxDepth());
             this.groups = groups;
             this.paths = taken;
@@ -132,7 +132,7 @@ final class TreeFragments implements RegionScans {
                     taken.write(out, share);
                 }
                 out.raw(request.get());
-            }, true, tick, this::computed, this::decline);
+            }, suffix, true, tick, this::computed, this::decline);
         }
 
         private byte[] computed(byte[] result) {

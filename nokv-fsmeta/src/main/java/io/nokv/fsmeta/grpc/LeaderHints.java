@@ -16,4 +16,9 @@ public interface LeaderHints {
      * @throws io.nokv.fsmeta.api.NamespaceException UNSUPPORTED while some nodes run an earlier release
      */
     GetRoutesResponse routes(String mount, long inode);
+
+    /** Returns whether a SQL session on a mount would be faster on another store, because that store leads the mount's tables. May wait. */
+    default boolean hasRemoteTables(String mount) {
+        return false;
+    }
 }

@@ -114,6 +114,11 @@ public final class ClusterTxnRunner extends KvTxnRunner implements Peers {
     }
 
     @Override
+    public long speculativeVersion() {
+        return kv.speculativeVersion();
+    }
+
+    @Override
     public @Nullable RowErasure rowErasure() {
         return readOnly ? null : new KvRowErasure(kv.versions(), kv::erase);
     }

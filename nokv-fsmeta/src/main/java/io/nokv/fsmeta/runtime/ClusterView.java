@@ -80,13 +80,14 @@ final class ClusterView extends PrefetchingView implements RemoteReads.Fragments
     }
 
     @Override
-    public Results fragments(List<Span> spans, byte[] writes, Function<Span, byte[]> request, boolean eager) {
-        return fragments(FRAGMENT_KIND, spans, writes, request, eager);
+    public Results fragments(List<Span> spans, byte[] writes, Function<Span, byte[]> request, byte[] suffix,
+            boolean eager) {
+        return fragments(FRAGMENT_KIND, spans, writes, request, suffix, eager);
     }
 
     @Override
     public Results fragments(int kind, Span span, byte[] request) {
-        return fragments(kind, List.of(span), Bytes.EMPTY, _ -> request, true);
+        return fragments(kind, List.of(span), Bytes.EMPTY, _ -> request, Bytes.EMPTY, true);
     }
 
     @Override
@@ -106,12 +107,12 @@ final class ClusterView extends PrefetchingView implements RemoteReads.Fragments
         kv.fragments().prepareReplicas(new KeyRange(span.from(), span.to()), new Timestamp(version()));
     }
 
-    private Results fragments(int kind, List<Span> spans, byte[] writes, Function<Span, byte[]> request,
+    private Results fragments(int kind, List<Span> spans, byte[] writes, Function<Span, byte[]> request, byte[] suffix,
             boolean eager) {
-        FragmentCursor cursor = kv.fragments().open(new RegionFragments.Fragment(kind,
-                new Timestamp(version()), ranges(spans),
-                range -> new ByteWriter().bytes(writes).raw(request.apply(new Span(range.from(), range.to()))).finish(),
-                eager));
+        FragmentCursor cursor = kv.fragments()
+                .open(new RegionFragments.Fragment(kind, new Timestamp(version()), ranges(spans),
+                        new ByteWriter().bytes(writes).finish(),
+                        range -> request.apply(new Span(range.from(), range.to())), suffix, eager));
         return new Results() {
             @Override
             public @Nullable Result next(Runnable tick) {

@@ -43,9 +43,11 @@ public interface RemoteReads {
          *
          * @param writes the result of {@link View#uncommitted}
          * @param request returns the request for keys within the given span; any thread may call it
+         * @param suffix follows every request
          * @param eager whether the caller will read all results
          */
-        Results fragments(List<Span> spans, byte[] writes, Function<Span, byte[]> request, boolean eager);
+        Results fragments(List<Span> spans, byte[] writes, Function<Span, byte[]> request, byte[] suffix,
+                boolean eager);
 
         /** Runs the handler of another {@code kind} of fragment on all of {@code span}, eagerly and without uncommitted writes. */
         Results fragments(int kind, Span span, byte[] request);

@@ -18,6 +18,11 @@ public interface TxnRunner extends FormatGate, AutoCloseable {
     /** A version at which every acknowledged commit is visible and everything visible is durable. */
     long readVersion();
 
+    /** Returns the version of a statement that {@linkplain StatementScope#speculate speculates}, or 0. */
+    default long speculativeVersion() {
+        return 0;
+    }
+
     /** {@link #viewAt}({@link #readVersion}). */
     default View latest() {
         return viewAt(readVersion());

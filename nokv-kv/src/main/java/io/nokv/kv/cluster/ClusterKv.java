@@ -99,7 +99,7 @@ public final class ClusterKv implements TransactionalStore, FormatGate {
         this.garbage = garbage;
         this.claims = claims;
         this.exports = exports;
-        this.fragments = new RegionFragments(regions, reads);
+        this.fragments = new RegionFragments(regions, reads, host);
         this.batches = new RangeBatches(regions, reads);
         this.estimates = new SpaceEstimates(regions);
         this.samples = new RegionSamples(regions);
@@ -242,6 +242,10 @@ public final class ClusterKv implements TransactionalStore, FormatGate {
     @Override
     public RowReader readerAtReadVersion(Timestamp version) {
         requireOpen();
+        if (StatementScope.currentSpeculation() instanceof ReadSpeculation running
+                && running.version() == version.value()) {
+            return running.reader();
+        }
         return new ClusterReader(regions, reads, version, version.value() == StatementScope.currentVersion());
     }
 
@@ -252,6 +256,12 @@ public final class ClusterKv implements TransactionalStore, FormatGate {
     public @Nullable RowReader speculativeReader() {
         requireOpen();
         return speculation.reader();
+    }
+
+    /** Returns the version at which the current statement reads without waiting for a timestamp, or 0. See {@link StatementScope#speculate}. */
+    public long speculativeVersion() {
+        requireOpen();
+        return StatementScope.speculate(() -> speculation.startRead(safePoint));
     }
 
     /** Removes all versions of a range of keys that no readable version uses and that is never written again. */
@@ -335,6 +345,7 @@ public final class ClusterKv implements TransactionalStore, FormatGate {
 
     @Override
     public CommittedChanges changes(Timestamp after, Timestamp last) {
+        StatementScope.bypassSpeculation();
         requireIssued(last);
         return log.changes(after, last);
     }
@@ -346,6 +357,7 @@ public final class ClusterKv implements TransactionalStore, FormatGate {
 
     /** Returns the changes above {@code after}, up to {@code last}, that a query selects. It needs only the regions of the query, and the root. */
     public CommittedChanges changes(ChangeFormat.Query query, Timestamp after, Timestamp last) {
+        StatementScope.bypassSpeculation();
         requireIssued(last);
         return filteredLog.changes(query, after, last);
     }
@@ -357,6 +369,7 @@ public final class ClusterKv implements TransactionalStore, FormatGate {
     @Override
     public KeyCursor changedKeys(byte[] from, byte @Nullable [] to, Timestamp after, Timestamp last) {
         requireOpen();
+        StatementScope.bypassSpeculation();
         if (!fragments.hasSeen(last)) {
             requireIssued(last);
         }

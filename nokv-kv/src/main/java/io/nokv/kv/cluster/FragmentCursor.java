@@ -84,6 +84,7 @@ public final class FragmentCursor implements AutoCloseable {
     private final Regions regions;
     private final RegionFragments fragments;
     private final Fragment fragment;
+    private final RegionFragments.@Nullable Ends ends;
     private List<KeyRange> unassigned;
     private boolean readsAhead;
     // The monitor guards the fields below.
@@ -94,7 +95,8 @@ public final class FragmentCursor implements AutoCloseable {
     private Promise<Boolean> progress;
     private volatile boolean closed;
 
-    FragmentCursor(Regions regions, RegionFragments fragments, Fragment fragment) {
+    FragmentCursor(Regions regions, RegionFragments fragments, Fragment fragment, RegionFragments.@Nullable Ends ends) {
+        this.ends = ends;
         this.regions = regions;
         this.fragments = fragments;
         this.fragment = fragment;
@@ -244,7 +246,7 @@ public final class FragmentCursor implements AutoCloseable {
     private void callTogether(long node, List<Attempt> attempts) {
         try {
             List<Outcome> outcomes = fragments.callAll(attempts.stream().map(Attempt::share).toList(),
-                    node == REPLICAS, fragment);
+                    node == REPLICAS, fragment, ends);
             List<Runnable> changes = new ArrayList<>();
             for (int i = 0; i < attempts.size(); i++) {
                 changes.add(conclude(attempts.get(i), outcomes.get(i), node == REPLICAS));

@@ -2,6 +2,7 @@ package io.nokv.kv.cluster;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.port.ReadMeter;
+import io.nokv.base.port.StatementScope;
 import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Call;
 import io.nokv.control.rpc.Codec;
@@ -80,6 +81,7 @@ public final class RangeBatches {
      * @param ranges not empty, each with an end
      */
     public List<RangePrefix> read(List<KeyRange> ranges, Timestamp at, int maxBytes) {
+        StatementScope.bypassSpeculation();
         List<Numbered> sorted = IntStream.range(0, ranges.size()).mapToObj(i -> new Numbered(i, ranges.get(i)))
                 .sorted(Comparator.comparing(each -> each.range.from(), Bytes.ORDER)).toList();
         RangePrefix[] prefixes = new RangePrefix[ranges.size()];

@@ -1,9 +1,13 @@
 package io.nokv.kv.cluster;
 
+import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
+import io.nokv.base.format.FormatGate;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
+import io.nokv.base.port.StatementScope;
 import io.nokv.control.route.Route;
 import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Call;
@@ -22,6 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -64,11 +69,17 @@ public final class RegionFragments {
      * A computation to run.
      *
      * @param ranges ascending and disjoint
-     * @param request returns the request of a call for keys within the given range; any thread may call it
+     * @param prefix starts the request of every call
+     * @param request returns the middle of the request for keys within the given range; any thread may call it
+     * @param suffix ends the request of every call
      * @param eager whether the caller will read all results, so that many regions should start at once
      */
-    public record Fragment(int kind, Timestamp at, List<KeyRange> ranges, Function<KeyRange, byte[]> request,
-            boolean eager) {}
+    public record Fragment(int kind, Timestamp at, List<KeyRange> ranges, byte[] prefix,
+            Function<KeyRange, byte[]> request,
+            byte[] suffix, boolean eager) {}
+
+    /** The prefix and the suffix of a fragment whose calls to one node share them. */
+    record Ends(SharedParts.Part prefix, SharedParts.Part suffix) {}
 
     /** The ranges of a fragment within one region. */
     record Share(Route route, List<KeyRange> ranges) {}
@@ -88,6 +99,9 @@ public final class RegionFragments {
 
     private record RegionRequest(RegionVersion region, Request request) {}
 
+    /** Requests whose bodies lack their common ends. */
+    private record SharingRequests(Ends ends, List<RegionRequest> middles) {}
+
     private static final Codec<Request> REQUEST = new Codec<>((out, request) -> {
         Wire.RANGE.list().write(out.u8(request.kind).u64(request.at.value()), request.ranges);
         out.bytes(request.body);
@@ -97,15 +111,26 @@ public final class RegionFragments {
         Codec.BYTES.writeNullable(out, output.resume);
     }, in -> new Output(Codec.BYTES.readNullable(in), Codec.BYTES.readNullable(in)));
     private static final Call<Request, Output> RUN = new Call<>(42, "run fragment", REQUEST, OUTPUT);
+    private static final Codec<List<RegionRequest>> REGION_REQUESTS = new Codec<RegionRequest>((out, one) -> {
+        RegionVersion.CODEC.write(out, one.region);
+        REQUEST.write(out, one.request);
+    }, in -> new RegionRequest(RegionVersion.CODEC.read(in), REQUEST.read(in))).list();
+    private static final Codec<List<Outcome>> OUTCOMES = new Codec<Outcome>((out, outcome) -> {
+        OUTPUT.writeNullable(out, outcome.output);
+        Codec.BOOLEAN.write(out, outcome.hasFailed);
+    }, in -> new Outcome(OUTPUT.readNullable(in), Codec.BOOLEAN.read(in))).list();
     private static final Call<List<RegionRequest>, List<Outcome>> RUN_ALL = new Call<>(43, "run fragments",
-            new Codec<RegionRequest>((out, one) -> {
-                RegionVersion.CODEC.write(out, one.region);
-                REQUEST.write(out, one.request);
-            }, in -> new RegionRequest(RegionVersion.CODEC.read(in), REQUEST.read(in))).list(),
-            new Codec<Outcome>((out, outcome) -> {
-                OUTPUT.writeNullable(out, outcome.output);
-                Codec.BOOLEAN.write(out, outcome.hasFailed);
-            }, in -> new Outcome(OUTPUT.readNullable(in), Codec.BOOLEAN.read(in))).list());
+            REGION_REQUESTS, OUTCOMES);
+    /** The response is empty if the node lacks a shared part. */
+    private static final Call<SharingRequests, List<Outcome>> RUN_SHARING = new Call<>(45,
+            "run fragments with shared parts",
+            new Codec<>((out, call) -> {
+                SharedParts.Part.CODEC.write(out, call.ends.prefix);
+                SharedParts.Part.CODEC.write(out, call.ends.suffix);
+                REGION_REQUESTS.write(out, call.middles);
+            }, in -> new SharingRequests(new Ends(SharedParts.Part.CODEC.read(in), SharedParts.Part.CODEC.read(in)),
+                    REGION_REQUESTS.read(in))),
+            OUTCOMES);
 
     private final Regions regions;
     private final RegionReads reads;
@@ -113,12 +138,18 @@ public final class RegionFragments {
     private final AtomicLong newestVersion = new AtomicLong();
     private final Router.Endpoint<Request, Output> run;
     private final Router.Endpoint<List<RegionRequest>, List<Outcome>> runAll;
+    private final Router.Endpoint<SharingRequests, List<Outcome>> runSharing;
+    private final SharedParts sharedParts = new SharedParts();
+    private final FormatGate format;
 
-    RegionFragments(Regions regions, RegionReads reads) {
+    RegionFragments(Regions regions, RegionReads reads, FormatGate format) {
+        this.format = format;
         this.regions = regions;
         this.reads = reads;
         this.run = regions.endpoint(RUN, (_, request) -> runHere(request));
-        this.runAll = regions.router().endpoint(RUN_ALL, (_, _, requests) -> runHere(requests, regions::leads));
+        this.runAll = regions.router().endpoint(RUN_ALL,
+                (_, _, requests) -> runHere(requests, UnaryOperator.identity(), regions::leads));
+        this.runSharing = regions.router().endpoint(RUN_SHARING, (_, _, call) -> runHere(call));
     }
 
     /** Sets the handler of a kind of fragment on this node. A node without a handler declines. */
@@ -128,7 +159,11 @@ public final class RegionFragments {
 
     /** Returns the results of a fragment in key order. Nothing runs before the first one is requested. */
     public FragmentCursor open(Fragment fragment) {
-        return new FragmentCursor(regions, this, fragment);
+        StatementScope.bypassSpeculation();
+        boolean shares = Math.max(fragment.prefix.length, fragment.suffix.length) >= SharedParts.MIN_BYTES
+                && format.isActive(FormatFeature.SHARED_FRAGMENT_PARTS);
+        return new FragmentCursor(regions, this, fragment,
+                shares ? new Ends(SharedParts.Part.of(fragment.prefix), SharedParts.Part.of(fragment.suffix)) : null);
     }
 
     /** Returns whether some of {@code ranges} are in a region of which this node has no replica, by the cached routes. Does not wait. */
@@ -156,14 +191,21 @@ public final class RegionFragments {
         return reads.hasReplica(route);
     }
 
-    private static Request request(Fragment fragment, List<KeyRange> ranges) {
+    /** Returns a request without the ends of its body. */
+    private static Request middle(Fragment fragment, List<KeyRange> ranges) {
         return new Request(fragment.kind, fragment.at, ranges,
                 fragment.request.apply(new KeyRange(ranges.getFirst().from(), ranges.getLast().to())));
     }
 
+    private static Request whole(byte[] prefix, Request middle, byte[] suffix) {
+        return new Request(middle.kind, middle.at, middle.ranges,
+                new ByteWriter(prefix.length + middle.body.length + suffix.length).raw(prefix).raw(middle.body)
+                        .raw(suffix).finish());
+    }
+
     /** Runs a fragment once for one region. */
     Output call(Share share, boolean readsReplica, Fragment fragment) {
-        Request request = request(fragment, share.ranges);
+        Request request = whole(fragment.prefix, middle(fragment, share.ranges), fragment.suffix);
         if (readsReplica) {
             return runHere(request);
         }
@@ -181,22 +223,28 @@ public final class RegionFragments {
      * Runs a fragment once for several regions, and returns an outcome for each. The first one is never skipped.
      *
      * @param readsReplicas whether to run it on this node's replicas; otherwise all regions have the same leader
+     * @param ends null if each request carries its ends
      */
-    List<Outcome> callAll(List<Share> shares, boolean readsReplicas, Fragment fragment) {
+    List<Outcome> callAll(List<Share> shares, boolean readsReplicas, Fragment fragment, @Nullable Ends ends) {
+        UnaryOperator<Request> complete = middle -> whole(fragment.prefix, middle, fragment.suffix);
         List<RegionRequest> requests = new ArrayList<>();
         for (long bytes = 0; requests.size() < shares.size() && bytes < BATCH_BYTES;) {
             Share share = shares.get(requests.size());
-            requests.add(new RegionRequest(RegionVersion.of(share.route), request(fragment, share.ranges)));
+            Request middle = middle(fragment, share.ranges);
+            requests.add(
+                    new RegionRequest(RegionVersion.of(share.route), ends == null ? complete.apply(middle) : middle));
             bytes += requests.getLast().request.body.length;
         }
         List<Outcome> outcomes = new ArrayList<>(shares.size());
         try {
             if (readsReplicas) {
                 reads.prepareReplicas(shares.stream().map(Share::route).toList(), fragment.at);
-                outcomes.addAll(runHere(requests, _ -> true));
+                outcomes.addAll(runHere(requests, ends == null ? UnaryOperator.identity() : complete, _ -> true));
             } else {
                 countCall(shares.getFirst().route);
-                outcomes.addAll(runAll.once(shares.getFirst().route, requests, regions.patience(CALL_NANOS)));
+                outcomes.addAll(ends == null
+                        ? runAll.once(shares.getFirst().route, requests, regions.patience(CALL_NANOS))
+                        : callSharing(shares.getFirst().route, ends, requests));
             }
         } catch (NokvException e) {
             if (!Router.isTransient(e)) {
@@ -208,7 +256,27 @@ public final class RegionFragments {
         return outcomes;
     }
 
-    private List<Outcome> runHere(List<RegionRequest> requests, Predicate<RegionVersion> isServed) {
+    private List<Outcome> callSharing(Route route, Ends ends, List<RegionRequest> middles) {
+        Ends sent = new Ends(sharedParts.forNode(route.leader(), ends.prefix),
+                sharedParts.forNode(route.leader(), ends.suffix));
+        List<Outcome> outcomes = runSharing.once(route, new SharingRequests(sent, middles),
+                regions.patience(CALL_NANOS));
+        return outcomes.isEmpty()
+                ? runSharing.once(route, new SharingRequests(ends, middles), regions.patience(CALL_NANOS))
+                : outcomes;
+    }
+
+    private List<Outcome> runHere(SharingRequests call) {
+        byte[] prefix = sharedParts.receive(call.ends.prefix);
+        byte[] suffix = sharedParts.receive(call.ends.suffix);
+        return prefix == null || suffix == null
+                ? List.of()
+                : runHere(call.middles, middle -> whole(prefix, middle, suffix), regions::leads);
+    }
+
+    /** @param complete adds the missing ends to a request */
+    private List<Outcome> runHere(List<RegionRequest> requests, UnaryOperator<Request> complete,
+            Predicate<RegionVersion> isServed) {
         Clock clock = regions.ports().clock();
         long startNanos = clock.monotonicNanos();
         Outcome[] outcomes = new Outcome[requests.size()];
@@ -219,7 +287,7 @@ public final class RegionFragments {
                 outcomes[i] = i > 0
                         && (bytes.get() >= BATCH_BYTES || clock.monotonicNanos() - startNanos >= BATCH_NANOS)
                                 ? Outcome.SKIPPED
-                                : attempt(requests.get(i), isServed, bytes);
+                                : attempt(requests.get(i), complete, isServed, bytes);
             }
             return true;
         };
@@ -228,12 +296,13 @@ public final class RegionFragments {
         return List.of(outcomes);
     }
 
-    private Outcome attempt(RegionRequest one, Predicate<RegionVersion> isServed, AtomicLong resultBytes) {
+    private Outcome attempt(RegionRequest one, UnaryOperator<Request> complete, Predicate<RegionVersion> isServed,
+            AtomicLong resultBytes) {
         try {
             if (!isServed.test(one.region)) {
                 return Outcome.FAILED;
             }
-            Output output = handle(one.request);
+            Output output = handle(complete.apply(one.request));
             resultBytes.addAndGet(output.bytes == null ? 0 : output.bytes.length);
             return new Outcome(output, false);
         } catch (NokvException _) {

@@ -22,6 +22,7 @@ import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.RegionDescriptor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one region at a version: here if this node leads it or its replica has the version, else at the leader. Thread-safe. */
@@ -31,15 +32,36 @@ final class RegionReads {
     private static final long REPLICA_NANOS = 1_000_000_000L;
     private static final int PAGE_KEYS = 4_096;
 
-    /** @param awaitsCommit whether the caller would read on from its replica, which then needs the commit index */
-    private record Get(List<byte[]> keys, Timestamp at, boolean awaitsCommit) {}
+    /** The next step of the caller of a {@link Get}.  */
+    private enum Sequel {
+        NONE(0),
+        /** It reads on from its replica, which then needs the commit index. */
+        READS_REPLICA(1),
+        /** It needs to know whether the rows have changed since their version. Release 0.9.0 does not report that. */
+        CHECKS_ROWS(2);
 
-    private record Got(List<StoredRow> rows, Position position) {}
+        /** The optional last byte of the request. */
+        private final int code;
+
+        Sequel(int code) {
+            this.code = code;
+        }
+
+        static Sequel read(ByteReader in) {
+            int code = in.remaining() == 0 ? 0 : in.u8();
+            return code == 0 ? NONE : code == CHECKS_ROWS.code ? CHECKS_ROWS : READS_REPLICA;
+        }
+    }
+
+    private record Get(List<byte[]> keys, Timestamp at, Sequel sequel) {}
+
+    /** @param areUnchanged false unless the request has the sequel {@link Sequel#CHECKS_ROWS} */
+    private record Got(List<StoredRow> rows, Position position, boolean areUnchanged) {}
 
     /**
      * @param maxBytes the page ends with the row that reaches this size; with 0 it is empty
      * @param hasReplica whether the caller would read the rest from its replica
-     * @param awaitsCommit as in {@link Get}
+     * @param awaitsCommit as {@link Sequel#READS_REPLICA}
      */
     private record Scan(KeyRange range, boolean reverse, Timestamp at, int maxBytes, boolean hasReplica,
             boolean awaitsCommit) {}
@@ -61,10 +83,12 @@ final class RegionReads {
     private static final Call<Get, Got> GET = new Call<>(20, "get",
             new Codec<>((out, get) -> {
                 Wire.KEYS.write(out.u64(get.at.value()), get.keys);
-                writeOptional(out, get.awaitsCommit);
+                if (get.sequel != Sequel.NONE) {
+                    out.u8(get.sequel.code);
+                }
             }, in -> {
                 Timestamp at = Wire.TIMESTAMP.read(in);
-                return new Get(Wire.KEYS.read(in), at, readOptional(in));
+                return new Get(Wire.KEYS.read(in), at, Sequel.read(in));
             }), new Codec<>(RegionReads::write, RegionReads::readGot));
     private static final Call<Scan, Page> SCAN = new Call<>(21, "scan", new Codec<>((out, scan) -> {
         Wire.RANGE.write(out, scan.range);
@@ -107,7 +131,7 @@ final class RegionReads {
         this.changed = regions.endpoint(CHANGED, this::serve);
     }
 
-    /** Writes the last field of a request, which earlier releases lack. */
+    /** Writes the last field of a message, which earlier releases lack. */
     private static void writeOptional(ByteWriter out, boolean flag) {
         if (flag) {
             out.u8(1);
@@ -122,6 +146,7 @@ final class RegionReads {
         out.varint(got.rows.size());
         got.rows.forEach(row -> Wire.ROW.writeNullable(out, row));
         Wire.POSITION.write(out, got.position);
+        writeOptional(out, got.areUnchanged);
     }
 
     private static Got readGot(ByteReader in) {
@@ -129,17 +154,18 @@ final class RegionReads {
         for (int left = in.varint(in.remaining()); left > 0; left--) {
             rows.add(Wire.ROW.readNullable(in));
         }
-        return new Got(rows, Wire.POSITION.read(in));
+        return new Got(rows, Wire.POSITION.read(in), readOptional(in));
     }
 
     private Got serve(LedRegion region, Get request) {
         List<StoredRow> rows = region.get(request.keys, request.at, MAX_GET_BYTES,
                 resolver.forReader(region, request.at));
         Position position = region.position();
-        if (request.awaitsCommit) {
+        if (request.sequel == Sequel.READS_REPLICA) {
             replicas.tellCommit(region.region().id(), position);
         }
-        return new Got(rows, position);
+        return new Got(rows, position,
+                request.sequel == Sequel.CHECKS_ROWS && region.areUnchangedSince(request.keys, request.at));
     }
 
     private Page serve(LedRegion region, Scan request) {
@@ -273,8 +299,8 @@ final class RegionReads {
         while (rows.size() < keys.size()) {
             long sentNanos = nanos();
             boolean awaitsCommit = received != null && hasReplica(route);
-            Got got = get.once(route, new Get(firstKeys(keys.subList(rows.size(), keys.size())), at, awaitsCommit),
-                    patience);
+            Got got = get.once(route, new Get(firstKeys(keys.subList(rows.size(), keys.size())), at,
+                    awaitsCommit ? Sequel.READS_REPLICA : Sequel.NONE), patience);
             counters.remoteReads.increment();
             replicas.learn(route.region(), got.position, awaitsCommit ? nanos() - sentNanos : 0);
             rows.addAll(got.rows);
@@ -282,6 +308,26 @@ final class RegionReads {
         }
         if (received != null) {
             received.put(keys, rows);
+        }
+        return rows;
+    }
+
+    /** Reads keys of one region at its leader, and runs {@code onChange} unless they are unchanged since {@code at}. */
+    List<StoredRow> getChecked(Route route, List<byte[]> keys, Timestamp at, Runnable onChange, Patience patience,
+            ReadMeter.Listener meter) {
+        boolean isLocal = regions.router().isLocal(route);
+        List<StoredRow> rows = new ArrayList<>(keys.size());
+        while (rows.size() < keys.size()) {
+            Got got = get.once(route,
+                    new Get(firstKeys(keys.subList(rows.size(), keys.size())), at, Sequel.CHECKS_ROWS), patience);
+            counters.remoteReads.add(isLocal ? 0 : 1);
+            rows.addAll(got.rows);
+            meter.read(route.region().id(),
+                    isLocal ? 0 : got.rows.stream().filter(Objects::nonNull).mapToLong(row -> row.value().length).sum(),
+                    false);
+            if (!got.areUnchanged) {
+                onChange.run();
+            }
         }
         return rows;
     }

@@ -235,6 +235,19 @@ public final class LedRegion implements AutoCloseable {
                 || closed;
     }
 
+    /** Returns whether no commit above {@code at} has changed some rows, or is about to. The caller must have checked the lease. */
+    public boolean areUnchangedSince(List<byte[]> wanted, Timestamp at) {
+        // In this order: a commit is recorded as resolved before its locks and segments are removed.
+        if (!staged().isEmpty()
+                || wanted.stream().anyMatch(key -> locks.on(key).stream().anyMatch(LockRecord::changesRow))) {
+            return false;
+        }
+        writes.awaitResolutions();
+        return wanted.stream().map(key -> store.versionAt(key, Timestamp.MAX))
+                .allMatch(record -> record == null || !record.commitTs().isAfter(at)) && !lease.isSplitting()
+                && !closed;
+    }
+
     private void beginRead(Timestamp at) {
         confirmLease(at);
         queue.awaitPlaced(at);

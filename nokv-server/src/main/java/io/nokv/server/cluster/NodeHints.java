@@ -5,6 +5,7 @@ import io.nokv.base.port.Ports;
 import io.nokv.cluster.member.Membership;
 import io.nokv.control.regions.Boundary;
 import io.nokv.control.route.Route;
+import io.nokv.fsmeta.exec.mount.LedMounts;
 import io.nokv.fsmeta.forward.HomeKeys;
 import io.nokv.fsmeta.grpc.LeaderHints;
 import io.nokv.fsmeta.record.Inodes;
@@ -97,6 +98,12 @@ final class NodeHints implements LeaderHints {
             }
         }
         return (isOwn ? response : withLeaderOf(response, mount, inode)).build();
+    }
+
+    @Override
+    public boolean hasRemoteTables(String mount) {
+        return !membership.isGateway()
+                && !kv.store().leads(LedMounts.leaderKey(executor.get().cachedMountNumber(mount)));
     }
 
     private GetRoutesResponse.Builder withLeaderOf(GetRoutesResponse.Builder response, long mount, long inode) {

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.grpc.FsmetaGrpcServer;
 import io.nokv.fsmeta.grpc.GrpcServerOptions;
+import io.nokv.fsmeta.grpc.LeaderHints;
 import io.nokv.fsmeta.grpc.RpcStats;
 import io.nokv.server.access.AccessKeyLogins;
 import io.nokv.server.access.LocalLogins;
@@ -158,8 +159,10 @@ public final class ClientServers {
                 .withIdleNanos(config.jdbc().idleTimeoutMillis() * 1_000_000L)
                 .withStatementTimeoutMillis(config.jdbc().statementTimeoutMillis()).withKeptFrameBytes(heap / 16)
                 .withBegunTransactions(BegunTransactions.in(database.ports().vfs()));
+        LeaderHints hints = database.leaderHints();
         MetaOptions metaOptions = metaDefaults.withLimits(config.jdbc().maxConnections(),
-                metaDefaults.maxStatementsPerConnection(), metaDefaults.maxCursorsPerConnection());
+                metaDefaults.maxStatementsPerConnection(), metaDefaults.maxCursorsPerConnection())
+                .withRemoteTables(hints == null ? _ -> false : hints::hasRemoteTables);
         SqlEngine sql = new ObservedSqlEngine(ofClients, running, quotas, this::ended);
         consoleData = new ConsoleClients.DataAccess(sql, database.ports().scheduler(), database::store, blobs::as);
         jdbc = AvaticaEndpoint.start(sql, metaOptions, jdbcOptions, logged("JDBC", logins, true),

@@ -4,6 +4,7 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.release.ProductRelease;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Limits of {@link NokvMeta}.
@@ -19,10 +20,12 @@ import java.util.Map;
  * @param keptFrameBytes heap for rows that were sent and may have to be sent again, of all connections together
  * @param begun remembers transactions of which the client's driver does not know
  * @param settings the defaults of the sessions' settings
+ * @param hasRemoteTables tests whether another node of a cluster leads the tables of a mount
  */
 public record MetaOptions(String defaultMount, String productVersion, int maxConnections,
         int maxStatementsPerConnection, int maxCursorsPerConnection, long idleNanos,
-        long statementTimeoutMillis, long keptFrameBytes, BegunTransactions begun, Map<String, String> settings) {
+        long statementTimeoutMillis, long keptFrameBytes, BegunTransactions begun, Map<String, String> settings,
+        Predicate<String> hasRemoteTables) {
     /** Upper bound of {@code maxConnections}. */
     public static final int MOST_CONNECTIONS = 100_000;
 
@@ -38,7 +41,7 @@ public record MetaOptions(String defaultMount, String productVersion, int maxCon
             int maxCursorsPerConnection, long idleNanos, long statementTimeoutMillis, long keptFrameBytes,
             BegunTransactions begun) {
         this(defaultMount, productVersion, maxConnections, maxStatementsPerConnection, maxCursorsPerConnection,
-                idleNanos, statementTimeoutMillis, keptFrameBytes, begun, Map.of());
+                idleNanos, statementTimeoutMillis, keptFrameBytes, begun, Map.of(), _ -> false);
     }
 
     /** 1,000 connections, 1,024 statements and 128 open results each, 30 minutes of idleness, an hour for a statement. */
@@ -50,37 +53,46 @@ public record MetaOptions(String defaultMount, String productVersion, int maxCon
 
     public MetaOptions withDefaultMount(String mount) {
         return new MetaOptions(mount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun, settings);
+                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun, settings,
+                hasRemoteTables);
     }
 
     public MetaOptions withLimits(int connections, int statementsPerConnection, int cursorsPerConnection) {
         return new MetaOptions(defaultMount, productVersion, connections, statementsPerConnection, cursorsPerConnection,
-                idleNanos, statementTimeoutMillis, keptFrameBytes, begun, settings);
+                idleNanos, statementTimeoutMillis, keptFrameBytes, begun, settings, hasRemoteTables);
     }
 
     public MetaOptions withIdleNanos(long nanos) {
         return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, nanos, statementTimeoutMillis, keptFrameBytes, begun, settings);
+                maxCursorsPerConnection, nanos, statementTimeoutMillis, keptFrameBytes, begun, settings,
+                hasRemoteTables);
     }
 
     public MetaOptions withStatementTimeoutMillis(long millis) {
         return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, idleNanos, millis, keptFrameBytes, begun, settings);
+                maxCursorsPerConnection, idleNanos, millis, keptFrameBytes, begun, settings, hasRemoteTables);
     }
 
     public MetaOptions withKeptFrameBytes(long bytes) {
         return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, bytes, begun, settings);
+                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, bytes, begun, settings, hasRemoteTables);
     }
 
     public MetaOptions withBegunTransactions(BegunTransactions transactions) {
         return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, transactions, settings);
+                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, transactions, settings,
+                hasRemoteTables);
     }
 
     public MetaOptions withSettings(Map<String, String> values) {
         return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun, values);
+                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun, values,
+                hasRemoteTables);
+    }
+
+    public MetaOptions withRemoteTables(Predicate<String> test) {
+        return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
+                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun, settings, test);
     }
 
     /** Returns the values with which a session starts. */

@@ -243,6 +243,10 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
                 // The first query resolves the snapshot, so a wrong name fails the connection attempt.
                 session.execute(session.prepare("SELECT 1"), List.of(), 0, 0, 0).close();
             }
+            if (context.session() != null && open.maxStalenessMillis() == 0 && !session.mount().isEmpty()
+                    && options.hasRemoteTables().test(session.mount())) {
+                context.session().reportRemoteTables();
+            }
             added = connections.add(new ClientConnection(ch.id, context.principal(), session,
                     open, options, connections.clock(), scheduler, keptFrames, sessionPool,
                     connections.comesBack(ch.id)), user, context.client());

@@ -11,9 +11,12 @@ public final class SessionHeaders {
     public static final String REQUEST = "X-Nokv-Deferred";
     /** The milliseconds for which an idle session stays open, and then the words of its state. */
     public static final String RESPONSE = "X-Nokv-Session";
+    /** Present in the response that opens a session if another node leads the tables of its mount. */
+    public static final String REMOTE_TABLES = "X-Nokv-Remote-Tables";
 
     private final String deferred;
     private volatile @Nullable String state;
+    private volatile boolean hasRemoteTables;
 
     public SessionHeaders(String deferred) {
         this.deferred = deferred;
@@ -22,6 +25,14 @@ public final class SessionHeaders {
     /** Returns the value of {@link #RESPONSE}, or null if the request has not reached its session. */
     public @Nullable String state() {
         return state;
+    }
+
+    public boolean hasRemoteTables() {
+        return hasRemoteTables;
+    }
+
+    void reportRemoteTables() {
+        hasRemoteTables = true;
     }
 
     /** Applies the deferred calls, unless an earlier request has carried them. */

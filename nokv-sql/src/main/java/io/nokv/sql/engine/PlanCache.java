@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -125,7 +126,7 @@ final class PlanCache {
                     relations.comparedValues(),
                     new SharedReservation(memory.sessions(),
                             planning.planBytes() + weight(shared, relations.usedViews()) + tables.bytes()),
-                    new AtomicBoolean());
+                    new AtomicBoolean(), new AtomicInteger());
         }
         if (plan.memory().tryRetain()) {
             plans.put(plan.tables().isEmpty() ? shared : ofMount, plan);

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
@@ -33,13 +34,14 @@ import java.util.stream.IntStream;
  * @param versions the indexes of the parameters that are versions
  * @param memory the size of the plan, which is reserved while the cache or a session keeps it
  * @param wasLong whether an execution has exceeded the limits of a {@link LoopAttempt}
+  * @param uncheckedRuns the executions since the last {@link SpeculativeAttempt} whose reads could be checked
  */
 record Prepared(PlannedStatement plan, List<Column.Type> declared, Dialect dialect, SearchPath path,
         TempDefinitions temporary,
         Map<String, ViewDefinition> views, Set<String> absentViews, Map<String, Boolean> acceptedNames,
         boolean setsSequence, TableUses tables, BitSet versions, ParameterUses uses,
         ComparedValues comparedValues,
-        SharedReservation memory, AtomicBoolean wasLong) implements PreparedSql {
+        SharedReservation memory, AtomicBoolean wasLong, AtomicInteger uncheckedRuns) implements PreparedSql {
     @Override
     public List<Column.Type> parameters() {
         return plan.parameters();

@@ -178,6 +178,11 @@ final class QueryResult implements SqlResult {
         }
     }
 
+    /** Computes all rows of a new result now. The fetch of a row that has failed reports the failure. */
+    void computeAhead() {
+        buffer();
+    }
+
     /** Computes all rows of a new result now, and throws if one fails. */
     void complete() {
         buffer();

@@ -322,6 +322,9 @@ final class SessionExecutor implements SqlExecutor {
             }
             return query(run, execution -> new LoopAttempt(prepared, execution));
         }
+        if (SpeculativeAttempt.appliesTo(context, prepared)) {
+            return SpeculativeAttempt.run(prepared, () -> runPlan(run));
+        }
         return prepared.startsShort(transaction.holdsRowLocks()) && !engine.ports().scheduler().mayWorkLong()
                 ? ShortAttempt.run(context, run, this::runPlan)
                 : runPlan(run);

@@ -468,6 +468,9 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
         if (session != null && session.state() != null) {
             response.headers().set(SessionHeaders.RESPONSE, session.state());
         }
+        if (session != null && session.hasRemoteTables()) {
+            response.headers().set(SessionHeaders.REMOTE_TABLES, "true");
+        }
         if (statesRelease) {
             response.headers().set(ProductRelease.HEADER, ProductRelease.CURRENT);
         }

@@ -60,7 +60,8 @@ public record ReadViews(TxnRunner runner, long asyncLeader, boolean batchesShare
                 return runner.recent(context.maxStalenessMillis());
             }
             long shared = batchVersion();
-            return shared == 0 ? runner.latest() : runner.viewAt(shared);
+            long known = shared == 0 ? runner.speculativeVersion() : shared;
+            return known == 0 ? runner.latest() : runner.viewAt(known);
         }
         if (version < 0) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "cannot read at the requested version: version "

@@ -16,6 +16,7 @@ import io.nokv.fsmeta.record.inode.InodeRecord;
 import io.nokv.fsmeta.txn.RemoteReads;
 import io.nokv.fsmeta.txn.Span;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,6 +35,8 @@ public final class RowPrefetch {
     private static final int SPAN_BYTES = 2 << 20;
     /** Further rounds would evict the rows of the first ones. */
     private static final int MAX_SPAN_ROUNDS = 3;
+    /** Fewer inodes need no more calls if each is read alone. */
+    private static final int MIN_INODES = 3;
 
     private final NamespaceReads reads;
     private final Set<Long> inodes = new LinkedHashSet<>();
@@ -43,6 +46,7 @@ public final class RowPrefetch {
     private final List<byte[]> contents = new ArrayList<>();
     private boolean withAncestors;
     private boolean withOpenFiles;
+    private boolean withContents = true;
     private Supplier<byte[]> removalPrefix = () -> Bytes.EMPTY;
 
     /** Returns how many inodes a caller should process together. */
@@ -53,6 +57,21 @@ public final class RowPrefetch {
     /** Reads files whose numbers are in one group with range scans. In a cluster the result is empty, because {@link #run} serves them from the cache. */
     public static SiblingFiles siblings(NamespaceReads reads, List<Long> inodes) {
         return new SiblingFiles(reads, reads.view.remote() == null ? inodes : List.of());
+    }
+
+    /** Implements {@link io.nokv.fsmeta.api.NamespaceView#prefetchInodes}. */
+    public static boolean inodes(NamespaceReads reads, Collection<Long> inodes, boolean withContents) {
+        if (inodes.size() < MIN_INODES || reads.remote() == null) {
+            return false;
+        }
+        RowPrefetch prefetch = new RowPrefetch(reads);
+        prefetch.withContents = withContents;
+        inodes.forEach(prefetch::inode);
+        // A query also reads the row of a file without contents. A mutation skips it.
+        prefetch.inodes.stream().filter(inode -> !Inodes.mayBeDirectory(inode))
+                .forEach(inode -> prefetch.contents.add(ContentKeys.content(reads.mount, inode)));
+        prefetch.run();
+        return true;
     }
 
     public RowPrefetch(NamespaceReads reads) {
@@ -148,7 +167,7 @@ public final class RowPrefetch {
         }
         linked.forEach(
                 inode -> reads.linkNames(inode, Limits.MAX_NAMES_TOLD).forEach(name -> directories.add(name.parent())));
-        remote.prefetch(withInodes(contents));
+        remote.prefetch(withInodes(withContents ? contents : new ArrayList<>()));
         if (withAncestors) {
             fetchAncestors(remote);
         }

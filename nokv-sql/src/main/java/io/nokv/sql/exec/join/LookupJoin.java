@@ -10,6 +10,7 @@ import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.exec.AccessPath;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.InodeRows;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.ReadCost;
 import io.nokv.sql.exec.StreamingOperator;
@@ -46,6 +47,7 @@ public final class LookupJoin {
     private final Expr asOf;
     private final boolean withXattrs;
     private final boolean isLeftRepeatable;
+    private final InodeRows needed;
     /** Null for another table. */
     private final FileColumns fileColumns;
 
@@ -56,9 +58,11 @@ public final class LookupJoin {
      * @param columns of the right side
      * @param condition over left and right fields; null: none
      * @param isLeftRepeatable false if reading a left row locks it or has another effect, so the first batch must stay small
+     * @param needed the rows that the expressions over a match read
      */
     public LookupJoin(NamespaceTable table, KeyBounds bounds, boolean byInode, int[] columns, JoinKind kind,
-            Expr condition, Expr asOf, boolean isLeftRepeatable) {
+            Expr condition, Expr asOf, boolean isLeftRepeatable, InodeRows needed) {
+        this.needed = needed;
         this.isLeftRepeatable = isLeftRepeatable;
         this.table = table;
         this.bounds = bounds;
@@ -240,9 +244,7 @@ public final class LookupJoin {
                 } else if (table == NamespaceTable.FILES) {
                     FileReader reader = FileReader.of(this, x, view, mount);
                     List<FileRow> files = reader.lookUp(part.stream().map(k -> (String) k).toList(), fileColumns);
-                    if (withXattrs) {
-                        reader.addXattrs(files);
-                    }
+                    complete(reader, files);
                     all.addAll(files);
                 } else {
                     all.addAll(view.batchLookup(mount, part.stream().map(k -> (EntryKey) k).toList()));
@@ -257,12 +259,17 @@ public final class LookupJoin {
         }
     }
 
-    private List<List<FileRow>> filesOf(Execution x, NamespaceView view, String mount, List<Long> inodes) {
-        FileReader reader = FileReader.of(this, x, view, mount);
-        List<FileRow> files = reader.lookUpInodes(inodes.stream().distinct().toList());
+    private void complete(FileReader reader, List<FileRow> files) {
+        reader.prefetch(files, needed);
         if (withXattrs) {
             reader.addXattrs(files);
         }
+    }
+
+    private List<List<FileRow>> filesOf(Execution x, NamespaceView view, String mount, List<Long> inodes) {
+        FileReader reader = FileReader.of(this, x, view, mount);
+        List<FileRow> files = reader.lookUpInodes(inodes.stream().distinct().toList());
+        complete(reader, files);
         Map<Long, List<FileRow>> ofInode = files.stream().collect(Collectors.groupingBy(file -> file.entry().inode()));
         // The round has counted one row for each key.
         x.examine(files.size() - ofInode.size());

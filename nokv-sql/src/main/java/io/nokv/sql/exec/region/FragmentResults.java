@@ -1,5 +1,6 @@
 package io.nokv.sql.exec.region;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.fsmeta.api.Rows;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 public final class FragmentResults implements Cursor {
     private static final int FIRST_PAGE_BYTES = 32 << 10;
     private static final int MAX_PAGE_DOUBLINGS = 5;
+    /** A larger request is the same in all calls, so that it travels to each node only once. */
+    private static final int MAX_VARYING_BYTES = 2 << 10;
+    private static final int FIXED_PAGE_BYTES = 256 << 10;
 
     /** The scan of one mount. If {@code regions} is null, it reads {@code view} on this node. */
     record Input(NamespaceView view, ScanExtent extent, @Nullable RegionScans regions) {}
@@ -82,11 +86,15 @@ public final class FragmentResults implements Cursor {
         extent = input.extent;
         if (input.regions == null) {
             rows = runHere(input.view);
+        } else if (request.length + fragment.statement().relations().length > MAX_VARYING_BYTES) {
+            parts = input.regions.run(() -> Bytes.EMPTY,
+                    FragmentRunner.forCall(fragment, request, input.extent, FIXED_PAGE_BYTES),
+                    fragment.eager(), x.cancellation()::tickOfWait);
         } else {
             parts = input.regions.run(
                     () -> FragmentRunner.forCall(fragment, request, input.extent,
                             FIRST_PAGE_BYTES << Math.min(calls.getAndIncrement(), MAX_PAGE_DOUBLINGS)),
-                    fragment.eager(), x.cancellation()::tickOfWait);
+                    Bytes.EMPTY, fragment.eager(), x.cancellation()::tickOfWait);
         }
     }
 

@@ -18,6 +18,7 @@ import io.nokv.sql.exec.column.BlockConditions.Condition;
 import io.nokv.sql.exec.column.BlockReader;
 import io.nokv.sql.exec.column.EntryRows;
 import io.nokv.sql.exec.region.FragmentResults;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -33,29 +34,35 @@ import org.jspecify.annotations.Nullable;
  * view, and chooses where the entries are read. A row is built only when it is requested.
  */
 public final class TreeBatches implements BatchCursor {
+    private static final int MAX_WANTED_INODES = 8_192;
+
     /** A function that builds the row of an entry. */
     public interface RowBuilder {
         Object[] row(Execution x, ScannedTree tree, EntryBlock block, int i);
     }
 
-    /** A function that reads the paths of several directories together, before a {@link RowBuilder} needs them. */
-    public interface PathLoader {
-        void load(Execution x, ScannedTree tree, Collection<Long> directories);
+    /** A function that reads the paths and the further rows of several entries together, before a {@link RowBuilder} needs them. */
+    public interface Loader {
+        void load(Execution x, ScannedTree tree, Collection<Long> directories, Collection<Long> inodes);
     }
 
     /**
      * The planned part of a scan. Its blocks have the fields that {@code reader} needs.
      *
      * @param onPaths replaces {@code conditions} in the executions that need it; null if none does
-     * @param paths null if the rows need no paths
+     * @param loader null if the rows need only their entries
      */
     public record Plan(BlockReader reader, List<Condition> conditions, @Nullable PathConditions onPaths,
-            RowBuilder rows, @Nullable PathLoader paths) {
+            RowBuilder rows, @Nullable Loader loader) {
         /** Returns a plan whose rows need only their entries. */
         public static Plan ofEntries(BlockReader reader, List<Condition> conditions,
                 @Nullable PathConditions onPaths) {
             return new Plan(reader, conditions, onPaths, (_, tree, block, i) -> reader.read(tree.mount(), block, i),
                     null);
+        }
+
+        public Plan with(@Nullable Loader other) {
+            return new Plan(reader, conditions, onPaths, rows, other);
         }
 
         /** Returns the conditions of an execution that needs paths to evaluate them, or null for any other. */
@@ -79,6 +86,7 @@ public final class TreeBatches implements BatchCursor {
     private final Reader reader;
     /** The directories of the rows that may still be built; null if single paths cost no round trips. */
     private @Nullable Set<Long> wantedPaths;
+    private final List<Long> wantedInodes = new ArrayList<>();
     private @Nullable EntryRows current;
     private int at;
     private boolean ended;
@@ -109,7 +117,7 @@ public final class TreeBatches implements BatchCursor {
         }
         TreeBatches batches = new TreeBatches(x, tree, plan,
                 results == null ? byLevel(x, tree, plan, roots) : new SelectedEntries(results, plan.reader));
-        batches.wantedPaths = plan.paths == null ? null : new HashSet<>();
+        batches.wantedPaths = plan.loader == null ? null : new HashSet<>();
         return batches;
     }
 
@@ -166,7 +174,7 @@ public final class TreeBatches implements BatchCursor {
         if (current == null || at == current.count()) {
             EntryRows batch = nextBatch(null);
             for (int i = 0; batch != null && wantedPaths != null && i < batch.count(); i++) {
-                wantedPaths.add(batch.block().number(Field.PARENT, batch.places()[i]));
+                want(batch.block(), batch.places()[i]);
             }
         }
         x.tick();
@@ -193,16 +201,26 @@ public final class TreeBatches implements BatchCursor {
     @Override
     public Supplier<Object[]> rowAt(int place) {
         EntryBlock entry = Objects.requireNonNull(current).block().copyOf(place);
-        if (wantedPaths != null) {
-            wantedPaths.add(entry.number(Field.PARENT, 0));
-        }
+        want(entry, 0);
         return () -> row(entry, 0);
+    }
+
+    private void want(EntryBlock block, int i) {
+        if (wantedPaths != null) {
+            wantedPaths.add(block.number(Field.PARENT, i));
+            // A sort may hold many candidates, and builds the rows of few.
+            if (wantedInodes.size() == MAX_WANTED_INODES) {
+                wantedInodes.subList(0, MAX_WANTED_INODES / 2).clear();
+            }
+            wantedInodes.add(block.number(Field.INODE, i));
+        }
     }
 
     private Object[] row(EntryBlock block, int i) {
         if (wantedPaths != null && !wantedPaths.isEmpty()) {
-            Objects.requireNonNull(plan.paths).load(x, tree, wantedPaths);
+            Objects.requireNonNull(plan.loader).load(x, tree, wantedPaths, wantedInodes);
             wantedPaths.clear();
+            wantedInodes.clear();
         }
         return plan.rows.row(x, tree, block, i);
     }

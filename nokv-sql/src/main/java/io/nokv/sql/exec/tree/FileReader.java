@@ -13,6 +13,7 @@ import io.nokv.fsmeta.api.NamespaceView.EntryKey;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.sql.catalog.FileRow;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.InodeRows;
 import io.nokv.sql.exec.bounds.KeyRanges;
 import io.nokv.sql.exec.scan.TreeBatches;
 import io.nokv.sql.json.Jsonb;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Batched reads of the table {@code files} in one mount at one version. It caches the paths of directories. Used by one thread. */
@@ -49,6 +51,8 @@ public final class FileReader {
     private final @Nullable Set<Long> granted;
     /** Null for a user with directory grants until {@link #roots} is called. */
     private @Nullable Map<String, Long> roots;
+    /** Null until {@link #rootsOfLookups} is called. */
+    private @Nullable Map<String, Long> cachedRoots;
     /** The two caches are created on their first use, because most statements look up one batch. */
     private @Nullable BoundedCache<String, Long> inodes;
     private @Nullable BoundedCache<Long, String> paths;
@@ -79,12 +83,32 @@ public final class FileReader {
     /** Returns the directories at which the user's part of the tree starts, by path. The path of the root is empty. */
     Map<String, Long> roots() {
         if (roots == null) {
-            Map<String, Long> found = new HashMap<>();
-            view.pathsOf(mount, Objects.requireNonNull(granted)).forEach((directory, path) -> found
-                    .put(directory == Namespace.ROOT_INODE ? "" : NameEscapes.escape(path), directory));
-            roots = found;
+            roots = byPath(view.pathsOf(mount, Objects.requireNonNull(granted)));
         }
         return roots;
+    }
+
+    /**
+     * Works like {@link #roots}, but saves the read that proves their existence. A lookup below a removed root finds nothing, which is right unless another
+     * root has the same paths.
+     */
+    private Map<String, Long> rootsOfLookups() {
+        if (roots == null && cachedRoots == null) {
+            Map<Long, byte[]> found = view.pathsOfExisting(mount, Objects.requireNonNull(granted));
+            Map<String, Long> byPath = byPath(found);
+            List<String> sorted = byPath.keySet().stream().map(path -> path + "/").sorted().toList();
+            boolean areDisjoint = sorted.size() == found.size()
+                    && IntStream.range(1, sorted.size()).noneMatch(i -> sorted.get(i).startsWith(sorted.get(i - 1)));
+            cachedRoots = areDisjoint ? byPath : roots();
+        }
+        return cachedRoots != null ? cachedRoots : roots();
+    }
+
+    private static Map<String, Long> byPath(Map<Long, byte[]> paths) {
+        Map<String, Long> found = new HashMap<>();
+        paths.forEach((directory, path) -> found.put(directory == Namespace.ROOT_INODE ? "" : NameEscapes.escape(path),
+                directory));
+        return found;
     }
 
     /** Returns the path of a directory, or null if it does not exist. */
@@ -132,9 +156,12 @@ public final class FileReader {
         return entries.stream().map(this::rowOf).toList();
     }
 
-    /** Returns the function that reads paths ahead for the reader of an operator. */
-    static TreeBatches.PathLoader pathLoader(Object owner) {
-        return (x, tree, directories) -> of(owner, x, tree.view(), tree.mount()).loadPaths(directories);
+    /** Returns the function that reads ahead for the reader of an operator. */
+    static TreeBatches.Loader loader(Object owner, InodeRows needed) {
+        return (x, tree, directories, inodes) -> {
+            of(owner, x, tree.view(), tree.mount()).loadPaths(directories);
+            needed.prefetch(tree.view(), tree.mount(), inodes);
+        };
     }
 
     /** Caches the paths of some existing directories. A cluster has their ancestors in its cache, so that is cheaper even for a single one. */
@@ -225,7 +252,7 @@ public final class FileReader {
         @Nullable
         DirectoryPath fromRoot() {
             Map.Entry<String, Long> deepest = null;
-            for (Map.Entry<String, Long> root : roots().entrySet()) {
+            for (Map.Entry<String, Long> root : rootsOfLookups().entrySet()) {
                 int length = root.getKey().length();
                 if ((deepest == null || length > deepest.getKey().length()) && path.startsWith(root.getKey())
                         && (path.length() == length || path.charAt(length) == '/')) {
@@ -285,6 +312,14 @@ public final class FileReader {
                 into.set(lookup.index, new FileRow(lookup.path, found.get(i), null));
                 lookup.directory.isVerified = true;
             }
+        }
+    }
+
+    /** Fetches further rows of the files that are not null, if those rows are on other machines. */
+    public void prefetch(List<@Nullable FileRow> rows, InodeRows needed) {
+        if (needed != InodeRows.NONE && InodeRows.mayBeRemote(view)) {
+            needed.prefetch(view, mount,
+                    rows.stream().filter(Objects::nonNull).map(row -> row.entry().inode()).toList());
         }
     }
 

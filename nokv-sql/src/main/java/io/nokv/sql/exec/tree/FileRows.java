@@ -3,10 +3,12 @@ package io.nokv.sql.exec.tree;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.sql.catalog.FileRow;
 import io.nokv.sql.expr.TextOrder;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +49,38 @@ public final class FileRows {
             @Override
             public void close() {
                 current.close();
+            }
+        };
+    }
+
+    /** Returns the same rows. It reads them in growing batches, and passes each batch to {@code prepare} first. */
+    static Rows<FileRow> inBatches(Rows<FileRow> source, int firstSize, int maxSize,
+            Consumer<List<@Nullable FileRow>> prepare) {
+        return new Rows<>() {
+            private Rows<FileRow> batch = of(List.of());
+            private int size = firstSize;
+            private boolean hasEnded;
+
+            @Override
+            public @Nullable FileRow next() {
+                FileRow row = batch.next();
+                if (row != null || hasEnded) {
+                    return row;
+                }
+                List<@Nullable FileRow> rows = new ArrayList<>();
+                while (!hasEnded && rows.size() < size) {
+                    rows.add(source.next());
+                    hasEnded = rows.getLast() == null;
+                }
+                prepare.accept(rows);
+                size = Math.min(maxSize, 2 * size);
+                batch = of(rows);
+                return batch.next();
+            }
+
+            @Override
+            public void close() {
+                source.close();
             }
         };
     }

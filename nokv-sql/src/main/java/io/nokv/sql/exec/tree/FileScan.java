@@ -15,6 +15,7 @@ import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.exec.AccessPath;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.InodeRows;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.StatementFragments;
@@ -80,9 +81,12 @@ public final class FileScan implements Operator {
      * @param columns indexes into the table's columns; -1 for a field that stays NULL
      * @param early the conditions that are checked before the extended attributes are read
      * @param late the other conditions
+     * @param ofEarly the rows that the early conditions read
+     * @param ofLate the rows that the other conditions and the consumer read
      */
     @SuppressWarnings("ArrayRecordComponent") // Plans are never compared.
-    public record Output(int[] columns, @Nullable Expr early, @Nullable Expr late) {}
+    public record Output(int[] columns, @Nullable Expr early, @Nullable Expr late, InodeRows ofEarly,
+            InodeRows ofLate) {}
 
     private final KeyBounds key;
     private final Finder finder;
@@ -186,10 +190,17 @@ public final class FileScan implements Operator {
     /** Returns a scan of entries with the rows of a walk that meet a filter. */
     public TreeScan asScan(TreeScan.Filter filter) {
         BlockReader reader = needed.reader();
+        InodeRows further = output.ofLate == InodeRows.NONE
+                && (withXattrs || needed.lookups() != FileColumns.Lookups.NONE)
+                        ? InodeRows.ATTRIBUTES
+                        : output.ofLate;
+        TreeBatches.Loader loader = FileReader.loader(this, further);
         return new TreeScan(this::root, filter, needed.areOfEntry()
                 ? TreeBatches.Plan.ofEntries(reader, filter.onEntries(), filter.onPaths())
-                : new TreeBatches.Plan(reader, filter.onEntries(), filter.onPaths(), this::rowWithPath,
-                        FileReader.pathLoader(this)));
+                        .with(further == InodeRows.NONE
+                                ? null
+                                : (x, tree, _, inodes) -> further.prefetch(tree.view(), tree.mount(), inodes))
+                : new TreeBatches.Plan(reader, filter.onEntries(), filter.onPaths(), this::rowWithPath, loader));
     }
 
     private Object[] rowWithPath(Execution x, ScannedTree tree, EntryBlock block, int i) {
@@ -241,7 +252,7 @@ public final class FileScan implements Operator {
         public Object @Nullable [] next() {
             try {
                 while (true) {
-                    FileRow file = withXattrs ? nextWithXattrs() : nextFile();
+                    FileRow file = withXattrs || prefetches(output.ofLate) ? nextOfBatch() : nextFile();
                     if (file == null) {
                         return null;
                     }
@@ -263,12 +274,22 @@ public final class FileScan implements Operator {
             return FileReader.of(FileScan.this, x, view, mount);
         }
 
+        private boolean prefetches(InodeRows rows) {
+            return rows != InodeRows.NONE && InodeRows.mayBeRemote(view);
+        }
+
+        private Rows<FileRow> openSource() {
+            Rows<FileRow> found = finder.open(new Target(x, view, mount, reader(), needed, hasLimit.getAsBoolean()));
+            return prefetches(output.ofEarly)
+                    ? FileRows.inBatches(found, FIRST_BATCH, MAX_BATCH,
+                            files -> reader().prefetch(files, output.ofEarly))
+                    : found;
+        }
+
         private @Nullable FileRow nextFile() {
             while (!ended) {
                 x.tick();
-                source = source == null
-                        ? finder.open(new Target(x, view, mount, reader(), needed, hasLimit.getAsBoolean()))
-                        : source;
+                source = source == null ? openSource() : source;
                 FileRow file = source.next();
                 ended = file == null;
                 x.examine(ended ? 0 : 1);
@@ -279,14 +300,15 @@ public final class FileScan implements Operator {
             return null;
         }
 
-        private @Nullable FileRow nextWithXattrs() {
+        private @Nullable FileRow nextOfBatch() {
             if (ready.isEmpty()) {
                 List<@Nullable FileRow> files = new ArrayList<>();
                 for (FileRow file = nextFile(); file != null; file = files.size() < batch ? nextFile() : null) {
                     files.add(file);
                 }
                 if (!files.isEmpty()) {
-                    batch = reader().addXattrs(files) > XattrBatch.MAX_BYTES
+                    reader().prefetch(files, output.ofLate);
+                    batch = withXattrs && reader().addXattrs(files) > XattrBatch.MAX_BYTES
                             ? FIRST_BATCH
                             : Math.min(2 * batch, MAX_BATCH);
                     ready.addAll(files);

@@ -12,6 +12,7 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.AccessPath;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.InodeRows;
 import io.nokv.sql.exec.NamespacePath;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.SnapshotPaths;
@@ -108,7 +109,8 @@ public final class SubtreeScan implements Operator {
         List<Condition> conditions = wanted.onEntries();
         boolean hasPaths = !blocks.names().stream().allMatch(BlockConditions::isOfEntry);
         return new TreeScan(this::scannedRoot, wanted, hasPaths
-                ? new TreeBatches.Plan(blocks, conditions, null, this::rowWithPath, FileReader.pathLoader(this))
+                ? new TreeBatches.Plan(blocks, conditions, null, this::rowWithPath,
+                        FileReader.loader(this, InodeRows.NONE))
                 : TreeBatches.Plan.ofEntries(blocks, conditions, null));
     }
 

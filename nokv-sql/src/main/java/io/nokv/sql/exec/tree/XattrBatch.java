@@ -1,5 +1,6 @@
 package io.nokv.sql.exec.tree;
 
+import com.google.common.primitives.Longs;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.sql.catalog.FileRow;
@@ -25,8 +26,9 @@ public final class XattrBatch {
      * @param wanted in ascending order, without duplicates
      */
     public XattrBatch(NamespaceView view, String mount, boolean restricted, long[] wanted) {
+        boolean isPrefetched = view.prefetchInodes(mount, Longs.asList(wanted), false);
         // A restricted view walks all granted directories before it scans a range of inodes.
-        int gap = restricted ? 0 : MAX_GAP;
+        int gap = restricted || isPrefetched ? 0 : MAX_GAP;
         for (int first = 0, last = 0; first < wanted.length && end == Long.MAX_VALUE; first = ++last) {
             while (last + 1 < wanted.length && wanted[last + 1] - wanted[last] <= gap) {
                 last++;

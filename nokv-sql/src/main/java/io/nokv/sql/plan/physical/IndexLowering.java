@@ -257,7 +257,8 @@ final class IndexLowering {
             PlanNode scan = new PlanNode(PlanNode.INDEX_SCAN, detail, List.of(), source.rowType(), 1, RowOrdering.NONE,
                     selector.rows());
             return new PlanNode("Project", text.all(query.projects(), ", "), List.of(scan), query.type(), 1, ordering,
-                    RowOperators.project(scan.operator(), ExprCompiler.plain().compileAll(query.projects())));
+                    RowOperators.project(InodeReads.before(scan, query.projects()).operator(),
+                            ExprCompiler.plain().compileAll(query.projects())));
         }
     }
 }

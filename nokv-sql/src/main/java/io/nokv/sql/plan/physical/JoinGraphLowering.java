@@ -1,5 +1,6 @@
 package io.nokv.sql.plan.physical;
 
+import io.nokv.sql.exec.InodeRows;
 import io.nokv.sql.exec.RowOrder;
 import io.nokv.sql.exec.join.JoinKind;
 import io.nokv.sql.exec.joinorder.JoinChoice;
@@ -135,9 +136,8 @@ final class JoinGraphLowering {
         JoinLookup lookup = join.lookup(_ -> true);
         return lookup == null
                 ? null
-                : Lowering.project(join.lookedUp(lookup, null),
-                        graph.outputs().stream().map(each -> JoinLowering.shift(each, position)).toList(),
-                        graph.outputType());
+                : projected(join.lookedUp(lookup, null),
+                        graph.outputs().stream().map(each -> JoinLowering.shift(each, position)).toList());
     }
 
     /** Returns whether the usual scan of the ordered input has the order of the goal. */
@@ -201,7 +201,13 @@ final class JoinGraphLowering {
                                         .toArray()),
                 new JoinChoice(prepared, conditions, type.getFieldCount(),
                         goal.hasOrder() && !isOrdered() ? null : goal.wanted(), inOrder, usual));
-        return Lowering.project(join, graph.outputs(), graph.outputType());
+        return projected(join, graph.outputs());
+    }
+
+    private PlanNode projected(PlanNode join, List<RexNode> outputs) {
+        boolean readsAhead = InodeReads.of(outputs) != InodeRows.NONE
+                && inputs.stream().allMatch(input -> JoinGraph.isRepeatable(input.rel()));
+        return Lowering.project(readsAhead ? InodeReads.before(join, outputs) : join, outputs, graph.outputType());
     }
 
     /** Returns the order of a DISTINCT ON that shows its keys, or else no order. The keys have no ties, so a sort after the join restores it. */

@@ -2,6 +2,7 @@ package io.nokv.sql.plan.physical;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.NamespaceTable;
+import io.nokv.sql.exec.InodeRows;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.ReadCost;
 import io.nokv.sql.exec.RowOperators;
@@ -150,8 +151,13 @@ final class LookupLowering {
         }
         PlanNode plan = lowering.leaves().lowerInner(correlated(query));
         int requests = byInode || walk != null ? WALK_REQUESTS : SCAN_REQUESTS;
-        return new JoinLookup("IndexJoin", "", List.of(plan),
-                forEachRow(charged(plan.operator(), requests), plan.fields(), null, cacheKey()), bounding,
+        UnaryOperator<Operator> join = forEachRow(charged(plan.operator(), requests), plan.fields(), null, cacheKey());
+        if (isLeftRepeatable && !byInode && access.points() >= 2
+                && (table == NamespaceTable.XATTRS || table == NamespaceTable.CONTENTS)) {
+            join = InodeReads.beforeJoin(join, access.bounds(), LeafLowering.asOf(query),
+                    table == NamespaceTable.XATTRS ? InodeRows.ATTRIBUTES : InodeRows.CONTENTS);
+        }
+        return new JoinLookup("IndexJoin", "", List.of(plan), join, bounding,
                 walk != null ? 1 : access.rows(), requests, 1, byInode);
     }
 
@@ -169,7 +175,7 @@ final class LookupLowering {
         boolean byInode = access.way() == TableScan.Way.INODE;
         LookupJoin join = new LookupJoin(leaf.table(), access.bounds(), byInode, columns, kind,
                 residual.isEmpty() ? null : LeafShape.conjunction(residual, compiler), LeafLowering.asOf(query),
-                isLeftRepeatable);
+                isLeftRepeatable, InodeReads.of(Stream.concat(shown.stream(), residual.stream()).toList()));
         List<Expr> projects = isAsFetched ? List.of() : projection(compiler.compileAll(shown), width);
         String detail = " " + leaf.table().tableName() + LeafLowering.shown(access) + " columns("
                 + String.join(", ", IntStream.of(columns).mapToObj(leaf.rowType().getFieldNames()::get).toList()) + ")"

@@ -3,6 +3,7 @@ package io.nokv.sql.plan.physical;
 import io.nokv.sql.catalog.SystemTable;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.InodeRows;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.exec.RowOperators;
@@ -289,8 +290,16 @@ public final class Lowering implements SubPlan.Planner {
     }
 
     private PlanNode project(LogicalProject project) {
-        return project(lower(project.getInput(), RelOptUtil.InputFinder.bits(project.getProjects(), null)),
-                project.getProjects(), project.getRowType());
+        PlanNode input = lower(project.getInput(), RelOptUtil.InputFinder.bits(project.getProjects(), null));
+        return project(withLookahead(input, project.getInput(), project.getProjects()), project.getProjects(),
+                project.getRowType());
+    }
+
+    /** Returns the plan of {@code rel} for a consumer that evaluates some expressions on its rows. */
+    private static PlanNode withLookahead(PlanNode plan, RelNode rel, List<RexNode> expressions) {
+        return InodeReads.of(expressions) != InodeRows.NONE && JoinGraph.isRepeatable(rel)
+                ? InodeReads.before(plan, expressions)
+                : plan;
     }
 
     static PlanNode project(PlanNode input, List<RexNode> projects, RelDataType type) {
@@ -322,7 +331,7 @@ public final class Lowering implements SubPlan.Planner {
             minRows.put(aggregate, AggregateLowering.minRows(aggregate, filter.getCondition()));
         }
         ImmutableBitSet read = needed == null ? null : needed.union(RelOptUtil.InputFinder.bits(filter.getCondition()));
-        PlanNode input = lower(source, read);
+        PlanNode input = withLookahead(lower(source, read), source, List.of(filter.getCondition()));
         minRows.remove(source);
         return filter(input, ExprText.of(input.type().getFieldNames()).of(filter.getCondition()),
                 compiler().compile(filter.getCondition()));

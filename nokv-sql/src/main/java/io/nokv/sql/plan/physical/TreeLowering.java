@@ -1,8 +1,10 @@
 package io.nokv.sql.plan.physical;
 
+import com.google.common.collect.Comparators;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.exec.Fragment;
+import io.nokv.sql.exec.InodeRows;
 import io.nokv.sql.exec.access.AccessChoice;
 import io.nokv.sql.exec.access.Candidate;
 import io.nokv.sql.exec.bounds.KeyBounds;
@@ -71,8 +73,11 @@ final class TreeLowering {
     PlanNode files(KeyAccess key, boolean inAnyOrder) {
         Map<Boolean, List<RexNode>> late = conditions.all().stream().collect(Collectors
                 .partitioningBy(each -> !shape.reads(XATTRS) || RelOptUtil.InputFinder.bits(each).get(XATTRS)));
-        FileScan.Output output = new FileScan.Output(shape.fields(), shape.compile(late.getOrDefault(false, List.of())),
-                shape.compile(late.getOrDefault(true, List.of())));
+        List<RexNode> first = late.getOrDefault(false, List.of());
+        List<RexNode> second = late.getOrDefault(true, List.of());
+        InodeRows projected = InodeReads.of(query.projects());
+        FileScan.Output output = new FileScan.Output(shape.fields(), shape.compile(first), shape.compile(second),
+                InodeReads.of(first), Comparators.max(projected, InodeReads.of(second)));
         Expr asOf = LeafLowering.asOf(query);
         Function<FileScan.Finder, FileScan> scan = finder -> new FileScan(key.bounds(), finder, output, asOf);
         String detail = LeafLowering.shown(key) + shape.shown();
@@ -95,7 +100,8 @@ final class TreeLowering {
         PlanNode node = shape.scan(PlanNode.TREE_WALK, "files" + shown(walk) + detail,
                 walk.used().isEmpty() ? rows : Math.max(1, key.rows() / 64), byPath, walked);
         if (scanned != null) {
-            FileScan.Output unfiltered = new FileScan.Output(shape.resultFields(), null, null);
+            FileScan.Output unfiltered = new FileScan.Output(shape.resultFields(), null, null, InodeRows.NONE,
+                    projected);
             node = orScan(node, new FileScan(key.bounds(), finder, unfiltered, asOf).asScan(scanned));
         }
         for (Restriction equality : inAnyOrder ? attributeEqualities(conditions).reversed() : List.<Restriction>of()) {

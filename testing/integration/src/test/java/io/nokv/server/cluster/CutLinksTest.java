@@ -1,7 +1,6 @@
 package io.nokv.server.cluster;
 
 import static io.nokv.server.cluster.ClusterChecks.copy;
-import static io.nokv.server.cluster.ClusterChecks.execute;
 import static io.nokv.server.cluster.ClusterChecks.insert;
 import static io.nokv.server.cluster.ClusterChecks.isReady;
 import static io.nokv.server.cluster.ClusterChecks.leaders;
@@ -12,7 +11,6 @@ import static io.nokv.server.cluster.ClusterChecks.transfers;
 import static io.nokv.server.cluster.ClusterChecks.url;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -109,7 +107,7 @@ class CutLinksTest {
                     NamespaceClient watcher = NamespaceClient.connect(grpc, 1);
                     Namespace.Watch watch = watcher.watchSubtree("default", Namespace.ROOT_INODE, 0);
                     Connection idlePostgres = DriverManager.getConnection(postgres);
-                    Connection busyJdbc = DriverManager.getConnection(jdbc);
+                    Connection busyJdbc = DriverManager.getConnection(url(node));
                     Statement statement = busyJdbc.createStatement()) {
                 create(writer, "before");
                 assertEquals("before", next(watch));
@@ -141,6 +139,29 @@ class CutLinksTest {
                 assertEquals(List.of("before", "during", "healed", "later"), query(connection, NAMES));
             }
             System.out.println("the node served after " + (System.nanoTime() - healed) / 1_000_000 + " ms");
+        }
+    }
+
+    @Test
+    void theDriverPrefersTheLeaderAndANodeReadsAroundABrokenLink() throws Exception {
+        try (TestCluster cluster = TestCluster.withLinks(directory)) {
+            Await.until("readiness", () -> cluster.running().stream().allMatch(ClusterChecks::isReady));
+            String jdbc = "jdbc:nokv://" + hosts(cluster, (int) cluster.follower().id(), ClusterNode::jdbcAddress)
+                    + "/default";
+            try (Connection connection = DriverManager.getConnection(jdbc)) {
+                assertEquals(List.of(Integer.toString(cluster.leader())),
+                        query(connection, "SELECT node FROM pg_catalog.pg_stat_sessions WHERE is_current"));
+            }
+
+            openAccounts(cluster);
+            Await.until("the regions", () -> leaders(cluster).stream().filter(id -> id != 0).distinct().count() == 2);
+            List<Integer> leaders = leaders(cluster);
+            int third = 6 - leaders.get(0) - leaders.get(1);
+            cluster.cut(third, leaders.get(1), true);
+            transfer(cluster.node(leaders.get(0)));
+            assertEquals(1, transfers(url(cluster.node(third))));
+            transfer(cluster.node(third));
+            assertEquals(2, transfers(url(cluster.node(third))));
         }
     }
 
@@ -206,7 +227,12 @@ class CutLinksTest {
             cluster.stop(lagging);
             copy(cluster.data(lagging), early);
             cluster.start(lagging);
-            assertNotEquals(ExitCode.OK, backup("--addr", cluster.node(lagging).grpcAddress()).code());
+            // A running node reads the region at its leader, through the coordinator.
+            String around = directory.resolve("around").toString();
+            String restored = directory.resolve("restored").toString();
+            CapturedRun.of("backup", around, "--addr", cluster.node(lagging).grpcAddress()).expect(ExitCode.OK);
+            CapturedRun.of("restore", around, "--data", restored).expect(ExitCode.OK);
+            assertEquals(6, transfers("jdbc:nokv:file:" + restored));
             assertFalse(isReady(cluster.node(lagging)));
             cluster.stop(lagging);
             copy(cluster.data(lagging), late);

@@ -39,7 +39,8 @@ final class SpreadQueriesTest {
     /** The ancestors of the first files, and one page of their directory. All entries take over 600,000 bytes. */
     private static final long MAX_BYTES_OF_FIRST = 40_000;
     private static final Set<NodeCall> READS = EnumSet.of(NodeCall.GET, NodeCall.SCAN, NodeCall.READ_RANGES,
-            NodeCall.CHANGED_KEYS, NodeCall.FRAGMENT, NodeCall.FRAGMENTS, NodeCall.POSITIONS);
+            NodeCall.CHANGED_KEYS, NodeCall.FRAGMENT, NodeCall.FRAGMENTS, NodeCall.SHARING_FRAGMENTS,
+            NodeCall.POSITIONS);
     private static final String FILES = " FROM nokv.files WHERE path LIKE '/data/%'";
     private static final List<String> USERS = List.of("admin", "ada", "bea");
 

@@ -8,6 +8,7 @@ import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
+import io.nokv.sql.api.Topology;
 import io.nokv.sql.engine.NokvSqlEngine;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -18,13 +19,16 @@ import java.util.Map;
 
 /** A SQL session on a simulated node. It has an engine of its own, because the locks of a shared plan cache are outside the simulation. */
 final class SqlClient implements AutoCloseable {
+    private static final long MEMORY_BYTES = 1L << 40;
+
     private final SqlSession session;
     private final long node;
     private final Map<String, PreparedSql> prepared = new HashMap<>();
 
     /** @param user empty while the database has no users */
     SqlClient(ClusterProcess process, String user) {
-        this(process.id(), NokvSqlEngine.open(process.namespace(), process.node().ports()), process.namespace(), user);
+        this(process.id(), NokvSqlEngine.open(process.namespace(), process.node().ports(), MEMORY_BYTES, MEMORY_BYTES,
+                Topology.alone(List::of, process.node().ports().entropy())), process.namespace(), user);
     }
 
     SqlClient(long node, NokvSqlEngine engine, LocalNamespace namespace, String user) {
