@@ -220,10 +220,22 @@ public final class Exchange {
         }
         StringBuilder head = new StringBuilder(512).append("HTTP/1.1 ").append(status).append(' ')
                 .append(reason(status)).append("\r\nDate: ").append(date());
-        responseHeaders.forEach((name, value) -> head.append("\r\n").append(Character.toUpperCase(name.charAt(0)))
-                .append(name, 1, name.length()).append(": ").append(value));
+        responseHeaders.forEach((name, value) -> appendName(head.append("\r\n"), name).append(": ").append(value));
         out.write(head.append("\r\n\r\n").toString().getBytes(ISO_8859_1));
         return new ResponseBody();
+    }
+
+    /** Spells a lower-case name as S3 does. Some clients, such as htslib, compare names exactly. */
+    private static StringBuilder appendName(StringBuilder head, String name) {
+        if (name.startsWith("x-amz-")) {
+            return head.append(name);
+        } else if (name.equals("etag")) {
+            return head.append("ETag");
+        }
+        for (int i = 0; i < name.length(); i++) {
+            head.append(i == 0 || name.charAt(i - 1) == '-' ? Character.toUpperCase(name.charAt(i)) : name.charAt(i));
+        }
+        return head;
     }
 
     private static String reason(int status) {

@@ -43,6 +43,10 @@ class HttpListenerTest {
         started.start(exchange -> {
             switch (exchange.rawPath()) {
                 case "/unread" -> exchange.respond(403, 0);
+                case "/names" -> {
+                    List.of("etag", "last-modified", "X-Amz-Meta-Color").forEach(name -> exchange.setHeader(name, "1"));
+                    exchange.respond(204, 0);
+                }
                 case "/short" -> exchange.respond(200, 2).write('x');
                 case "/stream" ->
                     exchange.respond(200, Exchange.UNKNOWN_LENGTH).write("0123456789".getBytes(ISO_8859_1));
@@ -76,13 +80,19 @@ class HttpListenerTest {
     }
 
     @Test
+    void headersAreSpelledAsInS3() throws IOException {
+        assertEquals("HTTP/1.1 204 No Content|ETag: 1|Last-Modified: 1|x-amz-meta-color: 1||",
+                send("GET /names HTTP/1.1||"));
+    }
+
+    @Test
     void aConnectionCarriesRequestsOfEveryFraming() throws IOException {
         String large = "x".repeat(20_000);
         assertEquals(
-                "HTTP/1.1 200 OK|Content-length: 2||ab" + "HTTP/1.1 200 OK|Content-length: 11||0123456789c"
+                "HTTP/1.1 200 OK|Content-Length: 2||ab" + "HTTP/1.1 200 OK|Content-Length: 11||0123456789c"
                         + "HTTP/1.1 200 OK||"
-                        + "HTTP/1.1 200 OK|Transfer-encoding: chunked||a|0123456789|0||"
-                        + "HTTP/1.1 200 OK|Content-length: 20000||" + large
+                        + "HTTP/1.1 200 OK|Transfer-Encoding: chunked||a|0123456789|0||"
+                        + "HTTP/1.1 200 OK|Content-Length: 20000||" + large
                         + "HTTP/1.1 200 OK|Connection: close||0123456789",
                 send("PUT http://host/ HTTP/1.1|Content-Length: 2||ab"
                         + "PUT / HTTP/1.1|Transfer-Encoding: chunked||A;x=y|0123456789|1|c|0|Trailer: 1||"
@@ -93,23 +103,23 @@ class HttpListenerTest {
 
     @Test
     void anUnreadBodyIsNeverTakenForARequest() throws IOException {
-        assertEquals("HTTP/1.1 403 Forbidden|Content-length: 0||",
+        assertEquals("HTTP/1.1 403 Forbidden|Content-Length: 0||",
                 send("PUT /unread HTTP/1.1|Content-Length: 18||GET / HTTP/1.1||"));
-        assertEquals("HTTP/1.1 403 Forbidden|Content-length: 0|Connection: close||",
+        assertEquals("HTTP/1.1 403 Forbidden|Content-Length: 0|Connection: close||",
                 send("PUT /unread HTTP/1.1|Content-Length: 100000||GET / HTTP/1.1||"));
     }
 
     @Test
     void onlyAReadRequestsTheBody() throws IOException {
-        assertEquals("HTTP/1.1 100 Continue||HTTP/1.1 200 OK|Content-length: 1||x",
+        assertEquals("HTTP/1.1 100 Continue||HTTP/1.1 200 OK|Content-Length: 1||x",
                 send("PUT / HTTP/1.1|Expect: 100-continue|Content-Length: 1||x"));
-        assertEquals("HTTP/1.1 403 Forbidden|Content-length: 0|Connection: close||",
+        assertEquals("HTTP/1.1 403 Forbidden|Content-Length: 0|Connection: close||",
                 send("PUT /unread HTTP/1.1|Expect: 100-continue|Content-Length: 1||"));
     }
 
     @Test
     void anIncompleteResponseEndsTheConnection() throws IOException {
-        assertEquals("HTTP/1.1 200 OK|Content-length: 2||x", send("GET /short HTTP/1.1||GET / HTTP/1.1||"));
+        assertEquals("HTTP/1.1 200 OK|Content-Length: 2||x", send("GET /short HTTP/1.1||GET / HTTP/1.1||"));
     }
 
     @ParameterizedTest
@@ -165,7 +175,7 @@ class HttpListenerTest {
             for (int i = 0; i < 200; i++) {
                 sockets.add(connect(listener));
             }
-            assertEquals("HTTP/1.1 200 OK|Content-length: 0||", send(sockets.getLast(), "GET / HTTP/1.1||"));
+            assertEquals("HTTP/1.1 200 OK|Content-Length: 0||", send(sockets.getLast(), "GET / HTTP/1.1||"));
         } finally {
             for (Socket socket : sockets) {
                 socket.close();
