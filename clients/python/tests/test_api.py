@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 import nokv
 from nokv import Content, Extent, steps
 from nokv.fsmeta.v1 import fsmeta_pb2
-from support import CLIENT, Case, MountCase
+from support import CLIENT, OPTIONS, SERVERS, Case, MountCase, control
 
 # These methods send the same request by path, inside Apply, Stat or ListPath.
 BY_PATH = {
@@ -76,6 +76,17 @@ class LookupTest(Case):
 
 
 class MountTest(MountCase):
+    def test_a_colleague_lists_and_restores_only_the_visible_trash(self):
+        for path in ("/team/d", "/other/d"):
+            self.client.put(path + "/f", Content.inline(b"x"), parents=True)
+        self.assertEqual("done", control("invite " + self.client.mount))
+        self.client.remove_tree("/other/d")
+        with nokv.Client(SERVERS, self.client.mount, **{**OPTIONS, "user": self.client.mount, "password": "a colleague"}) as colleague:
+            colleague.remove_tree("/team/d")
+            self.assertEqual(["/team/d"], [found.path for found in colleague.trash()])
+            colleague.undelete(colleague.trash()[0])
+            self.assertEqual(([], True), (colleague.trash(), colleague.exists("/team/d/f")))
+
     def test_trees_are_compared_cloned_restored_and_undeleted(self):
         client = self.client
         client.put("/d/f", Content.inline(b"old"), parents=True)

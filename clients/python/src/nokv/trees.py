@@ -13,7 +13,7 @@ from typing import Iterator, Literal
 from google.protobuf.message import Message
 
 from nokv import steps
-from nokv._calls import millis
+from nokv._calls import PAGE, millis
 from nokv._connection import Repeat
 from nokv._lookups import LookupCalls
 from nokv.errors import NokvError, NotFound, UnknownOutcome
@@ -272,8 +272,16 @@ class TreeCalls(LookupCalls):
         return self.stat(Path(start=last[0].inode))
 
     def _in_trash(self, directory: int, version: int = 0) -> list[Entry]:
+        # A user with grants cannot look up the trash itself, which a listing by path would do first.
+        request = pb.ReadDirRequest(mount=self.mount, directory=directory, limit=PAGE, version=version)
+        entries: list[Entry] = []
         try:
-            return list(self.listdir(Path(start=directory), version=version))
+            while True:
+                page = self._call("ReadDirPlus", request, pb.ReadDirPlusResponse)
+                entries += (Entry.parse(entry, page.version, directory) for entry in page.entries)
+                if not page.next:
+                    return entries
+                request.after, request.version = page.next, page.version
         except NotFound as error:
             if error.reason != "NOT_FOUND":
                 raise

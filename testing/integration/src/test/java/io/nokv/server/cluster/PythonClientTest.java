@@ -21,6 +21,10 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -223,6 +227,24 @@ class PythonClientTest {
         return output.toString();
     }
 
+    /** Runs the command {@code invite MOUNT}. It creates a user with the mount's name, and grants the directory {@code /team} to that user. */
+    private static String invite(String command, TestCluster cluster) {
+        if (!command.startsWith("invite ")) {
+            throw new IllegalArgumentException("unknown command " + command);
+        }
+        String mount = command.substring("invite ".length());
+        try (Connection admin = DriverManager
+                .getConnection("jdbc:nokv://" + cluster.node(cluster.leader()).jdbcAddress() + "/" + mount
+                        + "?sslrootcert=" + Certificates.file("ca.crt"), "admin", "secret");
+                Statement statement = admin.createStatement()) {
+            statement.execute("CREATE USER " + mount + " PASSWORD 'a colleague'");
+            statement.execute("GRANT ALL ON DIRECTORY '/team' TO " + mount);
+            return "done";
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     private static String control(String command, TestCluster cluster, NamespaceUnderTest open) {
         return switch (command) {
             case "servers" -> {
@@ -236,7 +258,7 @@ class PythonClientTest {
                 open.namespace().collectBlobs();
                 yield "done";
             }
-            default -> throw new IllegalArgumentException("unknown command " + command);
+            default -> invite(command, cluster);
         };
     }
 
