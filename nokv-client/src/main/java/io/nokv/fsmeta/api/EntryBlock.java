@@ -180,7 +180,11 @@ public final class EntryBlock {
         return numbers[index];
     }
 
-    /** Returns one value of a column that the block has, without decoding the others. */
+    public boolean has(Field field) {
+            return numbers[field.ordinal()] != null;
+        }
+
+        /** Returns one value of a column that the block has, without decoding the others. */
     public long number(Field field, int i) {
         return (undecoded & (1 << field.ordinal())) != 0 ? shown.get(field, first + i) : numbers[field.ordinal()][i];
     }
