@@ -17,7 +17,7 @@ import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexUtil;
-import org.apache.calcite.rex.RexVisitorImpl;
+import org.apache.calcite.rex.RexShuttle;
 import org.jspecify.annotations.Nullable;
 
 /** The plans of the reads that expressions and joins make for single inodes. */
@@ -27,9 +27,9 @@ final class InodeReads {
     /** Returns the calls that read a system column of an inode. */
     private static List<RexCall> calls(List<RexNode> expressions) {
         List<RexCall> calls = new ArrayList<>();
-        new RexVisitorImpl<@Nullable Void>(true) {
+        new RexShuttle() {
             @Override
-            public @Nullable Void visitCall(RexCall call) {
+            public RexNode visitCall(RexCall call) {
                 if (call.getOperator().equals(FunctionOperator.CONTENT_OF)) {
                     calls.add(call);
                 }
