@@ -181,10 +181,10 @@ public final class EntryBlock {
     }
 
     public boolean has(Field field) {
-            return numbers[field.ordinal()] != null;
-        }
+        return numbers[field.ordinal()] != null;
+    }
 
-        /** Returns one value of a column that the block has, without decoding the others. */
+    /** Returns one value of a column that the block has, without decoding the others. */
     public long number(Field field, int i) {
         return (undecoded & (1 << field.ordinal())) != 0 ? shown.get(field, first + i) : numbers[field.ordinal()][i];
     }

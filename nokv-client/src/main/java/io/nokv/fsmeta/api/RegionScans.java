@@ -64,8 +64,8 @@ public interface RegionScans {
      */
     Rows<Part> run(Supplier<byte[]> request, byte[] suffix, boolean eager, Runnable tick);
 
-        /** Runs requests that have no suffix. */
-        default Rows<Part> run(Supplier<byte[]> request, boolean eager, Runnable tick) {
-            return run(request, new byte[0], eager, tick);
-        }
+    /** Runs requests that have no suffix. */
+    default Rows<Part> run(Supplier<byte[]> request, boolean eager, Runnable tick) {
+        return run(request, new byte[0], eager, tick);
     }
+}

@@ -208,9 +208,9 @@ public final class TreeBatches implements BatchCursor {
     private void want(EntryBlock block, int i) {
         if (wantedPaths != null) {
             wantedPaths.add(block.number(Field.PARENT, i));
-                    }
-                    if (wantedPaths != null && block.has(Field.INODE)) {
-                        // A sort may hold many candidates, and builds the rows of few.
+        }
+        if (wantedPaths != null && block.has(Field.INODE)) {
+            // A sort may hold many candidates, and builds the rows of few.
             if (wantedInodes.size() == MAX_WANTED_INODES) {
                 wantedInodes.subList(0, MAX_WANTED_INODES / 2).clear();
             }
