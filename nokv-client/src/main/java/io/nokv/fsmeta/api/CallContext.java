@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  *     It is not verified, and grants no rights
  * @param leaseHolder the holder of {@linkplain DirectoryLease directory leases} that applies a change to its own copies, so that they are not recalled;
  *     0 for none
- * @param omitsFileEntries whether the results of a transaction may lack the entries that are not directories. A load then stores and receives far fewer bytes
+ * @param omitsFileEntries whether the results of a transaction may lack the entries that are not directories
  */
 public record CallContext(long asyncLeader, Identity identity, long maxStalenessMillis, long era, Actor actor,
         ResponseLimit responseLimit, boolean isRetry, String onBehalfOf, long leaseHolder, boolean omitsFileEntries) {

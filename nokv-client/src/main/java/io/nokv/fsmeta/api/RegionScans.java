@@ -63,9 +63,4 @@ public interface RegionScans {
      * @param tick runs periodically during a wait, and may throw to end it
      */
     Rows<Part> run(Supplier<byte[]> request, byte[] suffix, boolean eager, Runnable tick);
-
-    /** Runs requests that have no suffix. */
-    default Rows<Part> run(Supplier<byte[]> request, boolean eager, Runnable tick) {
-        return run(request, new byte[0], eager, tick);
-    }
 }

@@ -123,7 +123,7 @@ final class ColumnWorkload implements Workload {
         ByteWriter request = new ByteWriter().varint(steps);
         fields.forEach(field -> request.bytes(field.name().getBytes(StandardCharsets.UTF_8)));
         List<String> found = new ArrayList<>();
-        try (Rows<RegionScans.Part> parts = scans.run(request::toBytes, true, () -> {})) {
+        try (Rows<RegionScans.Part> parts = scans.run(request::toBytes, new byte[0], true, () -> {})) {
             for (RegionScans.Part part = parts.next(); part != null; part = parts.next()) {
                 switch (part) {
                     case RegionScans.Computed(byte[] result) ->
