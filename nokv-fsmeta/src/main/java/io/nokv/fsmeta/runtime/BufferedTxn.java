@@ -109,11 +109,12 @@ class BufferedTxn implements Txn {
      * Takes over the view of {@code newer}. Returns as {@link #advanceTo}.
      *
      * @param viewAt reads at an earlier version of this transaction
+     * @param numbers null if the store never repeats a file number
      */
-    final byte[] takeViewOf(BufferedTxn newer, LongFunction<View> viewAt) {
+    final byte[] takeViewOf(BufferedTxn newer, LongFunction<View> viewAt, RepeatedNumbers numbers) {
         requireOpen();
         if (deferred == null) {
-            deferred = new DeferredChecks(buffer, version(), viewAt);
+            deferred = new DeferredChecks(buffer, version(), viewAt, numbers);
         }
         byte[] changed = deferred.beforeMove(newer.view);
         if (changed == null) {

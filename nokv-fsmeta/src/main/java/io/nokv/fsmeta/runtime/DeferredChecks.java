@@ -28,6 +28,7 @@ final class DeferredChecks {
 
     private final WriteBuffer buffer;
     private final LongFunction<View> viewAt;
+    private final @Nullable RepeatedNumbers numbers;
     /** The version up to which the last check has found all keys unchanged. */
     private long checkedVersion;
     private int checkedSize;
@@ -36,8 +37,12 @@ final class DeferredChecks {
     /** A changed key that was found while the transaction wrote. */
     private byte @Nullable [] conflict;
 
-    /** @param viewAt reads at an earlier version of the transaction, which the transaction still holds */
-    DeferredChecks(WriteBuffer buffer, long version, LongFunction<View> viewAt) {
+    /**
+     * @param viewAt reads at an earlier version of the transaction, which the transaction still holds
+     * @param numbers null if the store never repeats a file number
+     */
+    DeferredChecks(WriteBuffer buffer, long version, LongFunction<View> viewAt, @Nullable RepeatedNumbers numbers) {
+        this.numbers = numbers;
         this.buffer = buffer;
         this.checkedVersion = version;
         this.viewAt = viewAt;
@@ -121,6 +126,7 @@ final class DeferredChecks {
     private byte @Nullable [] findChanged(List<byte[]> keys, BitSet counters, View view) {
         List<Versioned> rows = view.multiGetVersioned(keys);
         Map<Long, List<byte[]>> absent = new HashMap<>();
+        Map<byte[], byte[]> counted = new TreeMap<>(Bytes.ORDER);
         for (int i = 0; i < keys.size(); i++) {
             long since = firstWritten.getOrDefault(keys.get(i), checkedVersion);
             if (counters.get(i)) {
@@ -128,6 +134,7 @@ final class DeferredChecks {
                 if (rows.get(i) == null) {
                     return keys.get(i);
                 }
+                counted.put(keys.get(i), rows.get(i).value());
             } else if (rows.get(i) == null) {
                 absent.computeIfAbsent(since, _ -> new ArrayList<>()).add(keys.get(i));
             } else if (rows.get(i).version() > since
@@ -142,6 +149,10 @@ final class DeferredChecks {
                 if (before.get(i) != null) {
                     return group.getValue().get(i);
                 }
+            }
+            byte[] repeated = numbers == null ? null : numbers.find(group.getValue(), group.getKey(), view, counted);
+            if (repeated != null) {
+                return repeated;
             }
         }
         return null;

@@ -142,7 +142,8 @@ final class KvTxn extends BufferedTxn implements Spillable {
     @Override
     public byte[] advanceTo(Txn newer) {
         KvTxn other = (KvTxn) newer;
-        byte[] changed = takeViewOf(other, version -> new KvView(kv::requireOpen, kv.readerAt(new Timestamp(version))));
+        byte[] changed = takeViewOf(other, version -> new KvView(kv::requireOpen, kv.readerAt(new Timestamp(version))),
+                kv instanceof ClusterKv ? new RepeatedNumbers(buffer, new KvCommitLog(kv)) : null);
         if (changed == null && !hasDeferredChecks()) {
             SafePoint.Hold old = hold;
             hold = other.hold;

@@ -11,6 +11,8 @@ import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.ForwardingView;
 import io.nokv.fsmeta.txn.Txn;
@@ -83,9 +85,28 @@ class DeferredChecksTest {
     }
 
     @Test
+    void aMoveFindsAFileNumberThatARemovedFileHasUsed() {
+        WriteBuffer buffer = new WriteBuffer();
+        DeferredChecks checks = new DeferredChecks(buffer, store.readVersion(), store::viewAt,
+                new RepeatedNumbers(buffer, store.commitLog()));
+        buffer.insert(Keys.inode(1, Inodes.of(3, 1)), VALUE);
+        buffer.insert(Keys.inode(1, Inodes.of(3, 3)), VALUE);
+        buffer.insert(key(0), VALUE);
+        for (byte[] key : List.of(Keys.inode(1, Inodes.of(3, 2)), key(0))) {
+            other(txn -> txn.put(key, VALUE));
+            other(txn -> txn.delete(key));
+        }
+        assertNull(checks.beforeMove(store.latest()), "another number, and a key that is no number");
+        byte[] repeated = Keys.inode(1, Inodes.of(3, 3));
+        other(txn -> txn.put(repeated, VALUE));
+        other(txn -> txn.delete(repeated));
+        assertArrayEquals(repeated, checks.beforeMove(store.latest()));
+    }
+
+    @Test
     void theReadsGrowInProportionToTheKeys() {
         WriteBuffer buffer = new WriteBuffer();
-        DeferredChecks checks = new DeferredChecks(buffer, store.readVersion(), store::viewAt);
+        DeferredChecks checks = new DeferredChecks(buffer, store.readVersion(), store::viewAt, null);
         for (int i = 0; i < KEYS; i++) {
             other(txn -> txn.put(VALUE, VALUE));
             View view = counting(store.latest());

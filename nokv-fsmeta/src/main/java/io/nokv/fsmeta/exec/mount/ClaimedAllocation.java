@@ -75,6 +75,11 @@ final class ClaimedAllocation implements InodeAllocation {
     public long file(long mount, long directory, DirectoryState seen) {
         Range range = ranges.get(new Directory(mount, directory), _ -> new Range());
         long floor = seen.nextInode();
+        if (range.next < Math.min(floor, range.end)) {
+            // The transaction has moved to a later version, at which another one may have used these numbers.
+            range.next = floor;
+            range.claimed = 0;
+        }
         if (range.claimed == 0 && range.next >= range.end && Inodes.seq(floor) != 0
                 && StatementScope.currentVersion() != 0
                 && !peers.leads(counterOf(mount, floor))) {
