@@ -81,6 +81,9 @@ public abstract class ExtensibleSqlLine extends SqlLine {
         isPrinting = true;
         try {
             ResultSet printed = beforePrinting(rows);
+            if (getOutputFormats().get(getOpts().getOutputFormat()) instanceof SeparatedValuesOutputFormat format) {
+                return NullAwareFormat.like(format, this).print(printed, callback);
+            }
             int width = fitsTables() && getTerminal() != null ? getTerminal().getWidth() : 0;
             return width > 0 && getOpts().getOutputFormat().equals("table") && !getOpts().getIncremental()
                     ? new FittedTableFormat(this, printed, width).print(new BufferedRows(this, printed))

@@ -344,7 +344,7 @@ final class NokvSqlLine extends ExtensibleSqlLine {
             Run outer = running;
             running = run;
             try {
-                runWithNulls(isFarewell(command.text()) ? QUIT : command.text(), run);
+                runCommand(isFarewell(command.text()) ? QUIT : command.text(), run);
             } finally {
                 running = outer;
             }
@@ -366,14 +366,7 @@ final class NokvSqlLine extends ExtensibleSqlLine {
         return fine;
     }
 
-    /** In csv and tsv, NULL is an empty field: the word null is for people, unless the user has chosen a word. */
-    private void runWithNulls(String command, Run run) {
-        String format = getOpts().getOutputFormat();
-        boolean empty = getOpts().isDefault(BuiltInProperty.NULL_VALUE)
-                && (format.endsWith("csv") || format.endsWith("tsv"));
-        if (empty) {
-            getOpts().set(BuiltInProperty.NULL_VALUE, "");
-        }
+    private void runCommand(String command, Run run) {
         // sqlline's runCommands would add a message about its setting "force" to each error.
         info(new AttributedString(command));
         try {
@@ -381,9 +374,6 @@ final class NokvSqlLine extends ExtensibleSqlLine {
         } catch (RuntimeException e) {
             handleException(e);
             run.setToFailure();
-        }
-        if (empty && getOpts().get(BuiltInProperty.NULL_VALUE).isEmpty()) {
-            getOpts().set(BuiltInProperty.NULL_VALUE, BuiltInProperty.NULL_VALUE.defaultValue());
         }
     }
 

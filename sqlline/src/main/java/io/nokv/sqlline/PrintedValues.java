@@ -85,8 +85,10 @@ final class PrintedValues {
                 values.forms.put(column, new Form(Types.VARCHAR, () -> values.instant(column, zone)));
             } else if (type == Types.BIT) {
                 values.forms.put(column, values.asBoolean(column));
-            } else if (type == Types.BINARY) {
+            } else if (type == Types.BINARY && !Set.of("csv", "tsv").contains(options.getOutputFormat())) {
                 values.forms.put(column, new Form(Types.VARCHAR, () -> values.hexDigits(column)));
+            } else if (type == Types.BINARY) {
+                values.forms.put(column, new Form(Types.VARCHAR, () -> rows.getString(column)));
             }
         }
         return values.forms.isEmpty() ? rows : values.view(ResultSet.class, rows);

@@ -152,7 +152,7 @@ class ShellTest {
                 shell(List.of(TestSql.numbers(1)), null, "", Map.of("outputFormat", "csv")));
         assertEquals("""
                 "id","name","size","at","uid","gid"
-                "0","file-0","0","2023-11-14 22:13:20.0","0",""
+                "0","file-0","0","2023-11-14 22:13:20.0","0",
                 """,
                 output());
         out.reset();
@@ -163,6 +163,18 @@ class ShellTest {
         assertEquals(Shell.OK,
                 shell(List.of(TestSql.FILES), null, "", Map.of("outputFormat", "json")));
         assertTrue(output().startsWith("{\"resultset\":["), output());
+    }
+
+    @Test
+    void csvHasNullsAndBytesAsCopyReadsThem() {
+        String query = "SELECT NULL::text AS a, '' AS b, 'null' AS c, '\\x00ff'::bytea AS d, NULL::bytea AS e, ARRAY['x y', NULL] AS f";
+        assertEquals(Shell.OK, shell(List.of(query, "!set csvDelimiter ;", query, "!set nullValue none", query), null, "",
+                Map.of("outputFormat", "csv", "showHeader", "false")));
+        assertEquals("""
+                ,"","null","\\x00ff",,"{""x y"",NULL}"
+                ;"";"null";"\\x00ff";;"{""x y"",NULL}"
+                "none";"";"null";"\\x00ff";"none";"{""x y"",NULL}"
+                """, output());
     }
 
     @Test

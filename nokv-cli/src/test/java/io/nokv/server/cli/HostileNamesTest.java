@@ -123,7 +123,7 @@ class HostileNamesTest {
                 + " FROM entries WHERE name LIKE '=%'";
         String safe = """
                 "name","'@n","a","b","c","d"
-                "'=1+1","-5","' +x","a;'-b","a-b",""
+                "'=1+1","-5","' +x","a;'-b","a-b",
                 """;
         assertEquals(safe, run(false, "sql", "--format", "safe-csv", "-e", select));
         assertEquals(safe.replace(',', '\t'), run(false, "sql", "--format", "safe-tsv", "-e", select));
