@@ -268,6 +268,10 @@ public final class LabelResolver {
 
     /** Returns how many levels the path is below the directory of a snapshot. */
     private int distance(SnapshotInfo snapshot, EntryPath path, Place present) {
+        if (path.start() == snapshot.rootInode() && path.name() == null) {
+            // The caller may use the snapshot even if its directory is an ancestor that the caller cannot see.
+            return 0;
+        }
         Place then = locate(path, snapshot.readVersion());
         int byPath = distance(snapshot, then);
         // The directory may have had another path in the snapshot. If this path existed too, a fixed label would select a tree that it never covered.

@@ -22,6 +22,10 @@ public enum FormatFeature {
     SHARED_FRAGMENT_PARTS(10, "a fragment whose parameters travel to each node once"),
     /** An earlier release does not forward calls. */
     DETOURS(10, "a call through the coordinator"),
+    /** An earlier release lacks the function in the view's text. */
+    BOUND_LABELS(10, "a view that is bound to a snapshot"),
+    /** An earlier release would drop or rename the sequence without regard to the default. */
+    SHARED_SEQUENCES(10, "a default that calls nextval for a sequence that its column does not own"),
     ;
 
     private final int format;

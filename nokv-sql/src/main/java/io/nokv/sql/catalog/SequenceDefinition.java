@@ -129,4 +129,8 @@ public record SequenceDefinition(String name, @Nullable String owner, long start
     public SequenceDefinition ownedBy(String table, String newName) {
         return new SequenceDefinition(newName, table, start, first, increment, min, max, cycles);
     }
+
+    public SequenceDefinition unowned() {
+        return new SequenceDefinition(name, null, start, first, increment, min, max, cycles);
+    }
 }

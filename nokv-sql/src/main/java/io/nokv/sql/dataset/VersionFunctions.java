@@ -31,6 +31,7 @@ public final class VersionFunctions {
     public static final String VERSION = "nokv_version";
     /** Makes the period of a snapshot scan from a version. */
     public static final String AS_PERIOD = "nokv_version_period";
+    
     /** Converts a duration to seconds. */
     public static final String SECONDS = "nokv_seconds";
     private static final long HOURS_PER_YEAR = 8_766;
@@ -50,6 +51,10 @@ public final class VersionFunctions {
                 table.add(name, Signature.of(BIGINT, List.of(given), version));
                 table.add(name, Signature.of(BIGINT, List.of(given, TEXT), version));
             }
+        }
+        for (List<Column.Type> parameters : List.of(List.of(TEXT, BIGINT), List.of(TEXT, BIGINT, BIGINT))) {
+            table.add("SNAPSHOT_VERSION", Signature.of(BIGINT, parameters,
+                    Computed.ofSession("SNAPSHOT_VERSION", VersionFunctions::ofSnapshot)));
         }
         table.add(AS_PERIOD, Signature.of(Column.Type.TIMESTAMP, List.of(BIGINT),
                 Computed.ofSession("VERSION", (v, frame) -> period(Values.whole(v[0]), (Execution) frame))));
@@ -96,6 +101,14 @@ public final class VersionFunctions {
                                     path -> SnapshotPaths.of(x).resolve(request.text, path))
                             : names.resolve(request.text, request.place);
                 });
+    }
+
+    private static Object ofSnapshot(Object[] arguments, Frame frame) {
+        Execution x = (Execution) frame;
+        BoundLabel label = new BoundLabel((String) arguments[0], Values.whole(arguments[1]),
+                arguments.length > 2 ? Values.whole(arguments[2]) : 0);
+        return x.memos().<Map<BoundLabel, Long>>stateOf(BoundLabel.class, HashMap::new).computeIfAbsent(label,
+                _ -> label.resolve(x.namespace(), x.mount()));
     }
 
     private static long period(long version, Execution x) {

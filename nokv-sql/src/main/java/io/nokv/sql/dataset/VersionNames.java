@@ -92,6 +92,36 @@ public record VersionNames(LocalNamespace namespace, String mount, ZoneId zone, 
                         + "'; the table \"snapshots\" lists the existing labels");
     }
 
+    /** Returns the label of the session's mount that a text means now, or null if it means a number, a time or nothing. */
+    public @Nullable BoundLabel bind(String text) {
+        if (LabelResolver.literalVersion(text) != 0 || text.equals("0")) {
+            return null;
+        }
+        SnapshotInfo found = labelled(text, null);
+        Matcher qualified = QUALIFIED.matcher(text);
+        if (found == null && qualified.matches()) {
+            NamespacePath directory = NamespacePath.parse(qualified.group(1), mount);
+            found = directory.mount().equals(mount)
+                    ? labelled(qualified.group(2), EntryPath.of(NameEscapes.unescape(directory.path())))
+                    : null;
+        }
+        return found == null ? null : BoundLabel.of(found);
+    }
+
+    private @Nullable SnapshotInfo labelled(String label, @Nullable EntryPath path) {
+        try {
+            SnapshotInfo found = namespace.resolveVersion(mount, label, path).snapshot();
+            return found != null && found.label().equals(label) ? found : null;
+        } catch (NamespaceException e) {
+            if (e.reason() == Reason.INVALID_ARGUMENT) {
+                throw SqlState.INVALID_PARAMETER.failure(String.valueOf(e.getMessage()));
+            } else if (e.reason() != Reason.SNAPSHOT_NOT_FOUND) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
     /** Returns the version of a snapshot with the label 0 that the user can use for a path, or 0 if there is none. */
     private long versionOfLabelZero(String in, @Nullable NamespacePath path) {
         try {

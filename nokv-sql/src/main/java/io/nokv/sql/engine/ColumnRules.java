@@ -1,9 +1,11 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.ViewSource;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.TimeValues;
@@ -19,7 +21,6 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The rules for the types, defaults and checks of columns. */
@@ -72,11 +73,27 @@ record ColumnRules(SessionContext context) {
         return OptionalInt.empty();
     }
 
-    /** Returns the sequence for the copy of a serial column. PostgreSQL shares the original's, so the copy skips the numbers that are used. */
-    SequenceDefinition copyOfSerial(String column, SequenceDefinition original,
-            Supplier<SequenceDefinition.Position> position) {
-        long first = original.nextOrLast(position.get());
-        context.state().warn("column \"" + column + "\" gets its own sequence, which starts at " + first
+    /**
+     * Returns a sequence of its own for the copy of a column, or null if the copy can have the original's default. The new sequence skips the numbers that
+     * are used.
+     */
+    @Nullable
+    SequenceDefinition unsharedSequence(SessionPlans plans, TableDefinition model, int column, boolean isTemporary) {
+        TableDefinition.Field field = model.fields().get(column);
+        String drawn = StoredText.sequenceOf(field.initial());
+        TableDefinition holder = field.sequence() != null && model.isTemporary()
+                ? model
+                : drawn == null ? null : plans.holderOfSequence(drawn);
+        if (holder == null || (holder.isTemporary()
+                ? isTemporary
+                : plans.mayDraw(holder)
+                        && (isTemporary || context.isActive(FormatFeature.SHARED_SEQUENCES)))) {
+            return null;
+        }
+        int position = holder.isTemporary() ? column : holder.columnOfSequence(Objects.requireNonNull(drawn));
+        SequenceDefinition original = Objects.requireNonNull(holder.fields().get(position).sequence());
+        long first = original.nextOrLast(plans.position(holder, position));
+        context.state().warn("column \"" + field.label() + "\" gets its own sequence, which starts at " + first
                 + " and can repeat the numbers of the original table; call setval after copying later rows");
         return original.restartedAt(first);
     }

@@ -128,7 +128,7 @@ final class ConstraintsDraft {
                         spec.parentColumns(), 0, spec.rules())));
             }
             case RelationStatement.CheckSpec check -> {
-                StatementRelations.requireSelfContained(check.expression(), "a CHECK constraint");
+                StatementRelations.requireSelfContained(check.expression(), "a CHECK constraint", _ -> false);
                 List<String> used = ExpressionText.columns(check.expression()).stream().filter(columns::contains)
                         .toList();
                 String name = check.name() != null

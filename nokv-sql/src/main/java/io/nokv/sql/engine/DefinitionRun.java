@@ -208,6 +208,14 @@ final class DefinitionRun {
         });
     }
 
+    /** Orders this statement and the DDL of a table. DDL that has waited finds the table written, so it starts again and sees this statement's objects. */
+    void dependOn(StoredTable table) {
+        TableWriter storage = writer(context.options().mount()).forConstraints();
+        withLocks((execution, locks) -> locks.lockTable(execution, storage, table, RowLockRequest.Mode.WRITE,
+                RowLockRequest.Policy.WAIT));
+        storage.dependOnDefinition(table);
+    }
+
     void withLocks(BiConsumer<Execution, StatementLocks> work) {
         txn().lockAs(context.lockId);
         withExecution(execution -> work.accept(execution, Objects.requireNonNull(locks)));

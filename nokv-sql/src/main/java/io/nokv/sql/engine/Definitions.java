@@ -17,6 +17,7 @@ import io.nokv.sql.temp.TempSchema;
 import io.nokv.sql.temp.TempSequence;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -111,13 +112,16 @@ final class Definitions {
         return mayBeRejected ? run.atomically(() -> withViews.get().updateCount()) : withViews.get();
     }
 
-    /** Runs the steps of a statement, and updates the stored views in the same transaction. */
+    /** Runs the steps of a statement, and updates the stored views and the defaults in the same transaction. */
     private SqlResult withStoredViews(LongSupplier steps) {
         RelationChange effect = change;
         return run.atomically(effect == null ? steps : () -> {
             DependentViews views = new DependentViews(context, plans, new StoredViewStore(context, run), effect,
                     effect::concerns);
+            SharedSequences sequences = new SharedSequences(context, run);
+            Set<String> before = sequences.existing(effect.names());
             long count = steps.getAsLong();
+            sequences.follow(before, effect);
             views.finish();
             return count;
         });
@@ -240,7 +244,7 @@ final class Definitions {
             return DONE;
         }
         return ofSequences(sequences -> {
-            permanent.forEach(name -> sequences.drop(name, statement.cascades()));
+            permanent.forEach(sequences::drop);
             ofOthers.run();
         });
     }

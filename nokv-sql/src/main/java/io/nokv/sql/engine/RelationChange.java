@@ -63,7 +63,8 @@ record RelationChange(RelationStatement statement, Set<String> names, Map<String
 
     private static boolean changesColumns(Alteration action) {
         return action instanceof Alteration.AddColumn || action instanceof Alteration.DropColumn
-                || action instanceof Alteration.RenameColumn || action instanceof Alteration.SetType;
+                || action instanceof Alteration.RenameColumn || action instanceof Alteration.SetType
+                || action instanceof Alteration.DropIdentity;
     }
 
     private static boolean cascades(RelationStatement statement) {

@@ -1,5 +1,6 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.sql.api.Column;
@@ -9,7 +10,6 @@ import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.RelationStatement;
-import io.nokv.sql.parse.syntax.StoredText;
 import io.nokv.sql.temp.TempSequence;
 import java.util.List;
 import java.util.Map;
@@ -106,15 +106,19 @@ record SequenceCommands(SessionContext context, SessionPlans plans, DefinitionRu
         return stored;
     }
 
-    /** Executes OWNED BY, which makes a sequence part of a table's definition. */
+    /** Executes OWNED BY, which makes a sequence part of a table's definition, or with no target a table of its own. */
     private void move(TableDefinition holder, int column, List<String> target) {
-        boolean isOwned = holder.kind() == TableDefinition.Kind.TABLE;
-        if (target.isEmpty() && !isOwned) {
+        if (target.isEmpty()) {
+            if (holder.kind() == TableDefinition.Kind.TABLE) {
+                SequenceChange change = detach(holder, column);
+                Column.Type type = change.definition().type(holder.columns().get(column).id());
+                TableDefinition free = tables.create(TableDefinition.ofSequence(change.definition().unowned(), type));
+                tables.skipFirstValues(free, change.isCalled() ? Set.of(free.fields().getFirst().id()) : Set.of());
+            }
             return;
         }
         if (target.size() < 2 || target.size() > 3) {
-            throw SqlState.NOT_SUPPORTED
-                    .failure("OWNED BY needs table.column; a sequence cannot be detached from its column");
+            throw SqlState.SYNTAX_ERROR.failure("OWNED BY needs table.column or NONE");
         }
         RelationStatement.Name name = RelationStatement.Name
                 .of(new SqlIdentifier(target, SqlParserPos.ZERO).skipLast(1));
@@ -130,31 +134,43 @@ record SequenceCommands(SessionContext context, SessionPlans plans, DefinitionRu
         if (table.name().equals(holder.name()) && position == column) {
             return;
         }
-        if (isOwned || table.fields().get(position).sequence() != null) {
-            throw SqlState.NOT_SUPPORTED
-                    .failure("a sequence cannot move to another column, and a column can own only one sequence");
+        if (table.fields().get(position).sequence() != null) {
+            throw SqlState.NOT_SUPPORTED.failure("a column can own only one sequence");
         }
         tables.locked(TableCommands.storage(table), StoredTable.OWN);
-        SequenceDefinition.Position state = plans.position(holder, column);
-        run.writer(mount()).drop(TableCommands.storage(holder));
-        store(table, position,
-                new SequenceChange(sequence(holder, column).restartedAt(state.value()), true, state.isCalled()));
+        SequenceChange change = detach(holder, column);
+        store(Objects.requireNonNull(plans.table(name)), position, change);
     }
 
-    void drop(RelationStatement.Name name, boolean cascades) {
+    /** Removes a sequence from its holder, and returns the change with which it continues in another one. */
+    private SequenceChange detach(TableDefinition holder, int column) {
+        SequenceDefinition.Position state = plans.position(holder, column);
+        TableDefinition.Field field = holder.fields().get(column);
+        if (holder.kind() == TableDefinition.Kind.SEQUENCE) {
+            run.writer(mount()).drop(TableCommands.storage(holder));
+        } else if (field.identity() != TableDefinition.Identity.NONE) {
+            throw SqlState.NOT_SUPPORTED.failure("cannot change the ownership of an identity sequence");
+        } else {
+            run.writer(mount()).require(FormatFeature.SHARED_SEQUENCES);
+            tables.alter(holder, draft -> draft.detachSequence(field.label()));
+        }
+        return new SequenceChange(sequence(holder, column).restartedAt(state.value()), true, state.isCalled());
+    }
+
+    /** Drops a sequence. {@link SharedSequences} then handles the defaults that call it. */
+    void drop(RelationStatement.Name name) {
         TableDefinition holder = locked(name);
         if (holder.kind() == TableDefinition.Kind.SEQUENCE) {
             run.writer(mount()).drop(TableCommands.storage(holder));
             return;
         }
         TableDefinition.Field field = holder.fields().get(holder.columnOfSequence(name.name()));
-        if (field.identity() != TableDefinition.Identity.NONE
-                || (!cascades && StoredText.sequenceOf(field.initial()) != null)) {
+        if (field.identity() != TableDefinition.Identity.NONE) {
             throw SqlState.DEPENDENT_OBJECTS
                     .failure("cannot drop sequence " + name.name() + ", because column " + field.label() + " of table "
                             + holder.label() + " depends on it")
-                    .withHint("drop the default or the identity of the column first");
+                    .withHint("drop the identity of the column first");
         }
-        tables.alter(holder, draft -> draft.dropSequence(field.label()));
+        tables.alter(holder, draft -> draft.detachSequence(field.label()));
     }
 }

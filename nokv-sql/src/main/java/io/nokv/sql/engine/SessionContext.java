@@ -1,5 +1,6 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.StatementScope;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.LocalNamespace;
@@ -150,6 +151,11 @@ final class SessionContext {
         } finally {
             active.ended(statementId, execution);
         }
+    }
+
+    /** Returns whether the database's format has a feature. The statement must have begun a transaction. */
+    boolean isActive(FormatFeature feature) {
+        return Objects.requireNonNull(transaction.ifBegun()).tables(options.mount()).isActive(feature);
     }
 
     /** Reads what the session's next statement would see, without beginning a transaction. */

@@ -160,10 +160,11 @@ final class SessionPlans {
                 .orElse(null);
     }
 
-    /** Returns whether the user may insert into a permanent table. */
-    boolean mayInsert(TableDefinition table) {
-        TableDefinition.Stored stored = Objects.requireNonNull(table.stored());
-        return context.read(view -> (view.tables(stored.mount()).privileges(stored.table()) & StoredTable.INSERT) != 0);
+    /** Returns whether the user may call nextval for the sequences of a permanent table or sequence. */
+    boolean mayDraw(TableDefinition holder) {
+        TableDefinition.Stored stored = Objects.requireNonNull(holder.stored());
+        return context.read(view -> (view.tables(stored.mount()).privileges(stored.table())
+                & (StoredTable.INSERT | StoredTable.UPDATE)) != 0);
     }
 
     /**

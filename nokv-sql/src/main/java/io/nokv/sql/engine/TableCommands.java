@@ -71,7 +71,9 @@ final class TableCommands {
         if (isNew(statement.table().label(), statement.table().ifNotExists())) {
             TableDraft draft = new TableDraft(statement.table(), statement.onCommit(), plans, this::isTaken);
             draft.add(statement);
-            create(draft.table());
+            TableDefinition table = draft.table();
+            new SharedSequences(context, run).require(table, null);
+            create(table);
         }
     }
 
@@ -328,6 +330,7 @@ final class TableCommands {
     private TableDefinition redefine(TableDefinition old, TableDraft draft) {
         boolean keepsValues = draft.keepsRows(this::constant);
         TableDefinition drafted = draft.table();
+        new SharedSequences(context, run).require(drafted, old);
         boolean rewrites = !keepsValues || keyId(old) != keyId(drafted);
         ForeignKeyChanges keys = new ForeignKeyChanges(run, mount);
         TableDefinition wanted = keys.redefine(old, drafted, draft.cascaded(), rewrites);

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -209,36 +210,32 @@ final class TableDraft {
             return;
         }
         for (int i = 0; i < model.fields().size(); i++) {
-            TableDefinition.Field original = model.fields().get(i);
             Field field = fields.get(i);
             if (model.columns().get(i).hasExactTimes() || model.columns().get(i).hasPackedModifier()
                     || model.columns().get(i).isChar()) {
                 field.column = model.columns().get(i);
             }
-            String shared = temporary || original.sequence() != null ? null : StoredText.sequenceOf(original.initial());
-            TableDefinition lender = shared == null ? null : plans.holderOfSequence(shared);
-            TableDefinition holder = lender == null ? model : lender;
-            int column = shared == null || lender == null ? i : lender.columnOfSequence(shared);
-            SequenceDefinition sequence = holder.fields().get(column).sequence();
-            // Only a temporary table can share a sequence, and drawing from it needs the right to insert.
-            boolean sharesDefault = like.withDefaults() && (sequence == null || (temporary && (model.isTemporary()
-                    || (original.identity() == Identity.NONE && plans.mayInsert(model)))));
-            if (sequence != null && (original.identity() == Identity.NONE
-                    ? like.withDefaults() && !sharesDefault
-                    : like.withIdentity())) {
-                field.identity = original.identity();
-                addSequence(field,
-                        field.identity == Identity.NONE
-                                ? plans.columnRules().copyOfSerial(field.label, sequence,
-                                        () -> plans.position(holder, column))
-                                : sequence.restartedAt(sequence.start()));
-            } else if (sharesDefault) {
-                setDefault(field, original.initial(),
-                        Objects.requireNonNullElse(original.dialect(), Dialect.POSTGRESQL));
-            }
+            copyDefault(field, model, i, like);
             field.column = field.column.withRemarks(like.withComments() ? model.columns().get(i).remarks() : "");
         }
         added.addAll(ConstraintsDraft.copies(model, like));
+    }
+
+    private void copyDefault(Field field, TableDefinition model, int column, RelationStatement.Like like) {
+        TableDefinition.Field original = model.fields().get(column);
+        SequenceDefinition own = original.sequence();
+        if (own != null && original.identity() != Identity.NONE && like.withIdentity()) {
+            field.identity = original.identity();
+            addSequence(field, own.restartedAt(own.start()));
+        } else if (like.withDefaults() && (original.identity() == Identity.NONE || (temporary && model.isTemporary()))) {
+            SequenceDefinition copy = plans.columnRules().unsharedSequence(plans, model, column, temporary);
+            if (copy != null) {
+                addSequence(field, copy);
+            } else {
+                setDefault(field, original.initial(),
+                        Objects.requireNonNullElse(original.dialect(), Dialect.POSTGRESQL));
+            }
+        }
     }
 
     private void addColumns(List<RelationStatement.ColumnSpec> specs) {
@@ -310,7 +307,7 @@ final class TableDraft {
             if (!isFree(name)) {
                 throw ConstraintsDraft.taken(name);
             }
-            if (StoredText.sequenceOf(field.initial) != null) {
+            if (old != null && old.name().equals(StoredText.sequenceOf(field.initial))) {
                 field.initial = SequenceFunctions.nextValueOf(name, temporary);
             }
         }
@@ -326,26 +323,21 @@ final class TableDraft {
         }
     }
 
-    /** Drops the sequence of a serial column, and the default that draws from it. */
-    void dropSequence(String column) {
-        Field field = require(column);
-        field.sequence = null;
-        field.initial = StoredText.sequenceOf(field.initial) == null ? field.initial : null;
+    /** Takes its sequence from a column, whose default stays. */
+    void detachSequence(String column) {
+        require(column).sequence = null;
     }
 
     private void setDefault(Field field, @Nullable String expression, @Nullable Dialect given) {
         String drawn = temporary ? null : StoredText.sequenceOf(expression);
-        if (drawn != null && (field.sequence == null || !field.sequence.name().equals(drawn))) {
-            throw SqlState.NOT_SUPPORTED.failure("a default can call nextval only for the sequence of its own column")
-                    .withHint("use an identity column, or run ALTER SEQUENCE ... OWNED BY before SET DEFAULT");
-        }
         field.dialect = null;
         if (expression == null || drawn != null) {
             field.initial = drawn == null ? null : SequenceFunctions.nextValueOf(drawn, false);
             return;
         }
         if (!temporary) {
-            StatementRelations.requireSelfContained(expression, "a DEFAULT expression");
+            StatementRelations.requireSelfContained(expression, "a DEFAULT expression", StoredText::drawsStoredSequence);
+            expression = StoredText.ofExpression(expression).withSequences(UnaryOperator.identity());
         }
         Dialect dialect = plans.recordedDialect(given, expression);
         field.initial = plans.columnRules().pinned(

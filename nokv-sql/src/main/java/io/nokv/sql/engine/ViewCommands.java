@@ -1,22 +1,21 @@
 package io.nokv.sql.engine;
 
 import io.nokv.base.format.FormatFeature;
-import io.nokv.fsmeta.api.TableWriter;
-import io.nokv.fsmeta.api.RowLockRequest;
-import io.nokv.sql.catalog.ViewCodec;
-import io.nokv.sql.parse.syntax.StoredText;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.StoredViews;
+import io.nokv.fsmeta.api.TableWriter;
 import io.nokv.sql.catalog.StoredViewDefinitions;
+import io.nokv.sql.catalog.ViewCodec;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.RelationStatement;
+import io.nokv.sql.parse.syntax.StoredText;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** The execution of statements about stored views. Each runs inside {@link DefinitionRun#atomically}. */
 record ViewCommands(StoredViewDefinitions views, SessionPlans plans, DefinitionRun run) {
@@ -72,7 +71,7 @@ record ViewCommands(StoredViewDefinitions views, SessionPlans plans, DefinitionR
         }
     }
 
-    /** Orders a new view and the DDL of its tables and types. DDL that has waited finds the table written, so it starts again and sees the view. */
+    /** Orders a new view and the DDL of its tables and types. */
     private void lockSources(ViewDefinition view) {
         TableWriter storage = run.writer(views.mount()).forConstraints();
         Set<String> names = new TreeSet<>(StoredText.ofQuery(view.query()).types());
@@ -81,9 +80,7 @@ record ViewCommands(StoredViewDefinitions views, SessionPlans plans, DefinitionR
         for (String name : names) {
             StoredTable table = storage.find(name);
             if (table != null) {
-                run.withLocks((execution, locks) -> locks.lockTable(execution, storage, table,
-                        RowLockRequest.Mode.WRITE, RowLockRequest.Policy.WAIT));
-                storage.dependOnDefinition(table);
+                run.dependOn(table);
             }
         }
     }

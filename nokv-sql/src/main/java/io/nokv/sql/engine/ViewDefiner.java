@@ -1,8 +1,11 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.ViewDefinition;
+import io.nokv.sql.dataset.BoundLabel;
+import io.nokv.sql.dataset.VersionNames;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.ColumnResolver;
 import io.nokv.sql.parse.RelationStatement;
@@ -42,6 +45,9 @@ record ViewDefiner(SessionContext context, SessionPlans plans) {
             read.comparedValues().requireValidConstants(statement.query(), !read.usedViews().isEmpty());
         }
         String query = isDumped ? statement.query() : qualified(statement, dialect, read.contestedNames());
+        if (!isDumped && (statement.temporary() || context.isActive(FormatFeature.BOUND_LABELS))) {
+            query = withBoundLabels(query);
+        }
         if (!statement.temporary() && read.usedViews().containsKey(name)) {
             throw SqlState.INVALID_TABLE_DEFINITION.failure(
                     "view " + name + " would refer to itself; remove the circular reference from its definition");
@@ -65,6 +71,15 @@ record ViewDefiner(SessionContext context, SessionPlans plans) {
     private List<Column> plan(String query, Dialect recorded, StatementRelations relations) {
         return context.engine.plans().columns(query, plans.plannedDialect(recorded, query), relations,
                 context.active::isEnding);
+    }
+
+    private String withBoundLabels(String query) {
+        VersionNames names = new VersionNames(context.namespace, context.options().mount(), context.state().zone(),
+                _ -> 0, _ -> {});
+        return StoredText.ofQuery(query).withVersions(text -> {
+            BoundLabel label = names.bind(text);
+            return label == null ? null : label.sql();
+        });
     }
 
     /** Returns the query in a form that means the same by the rule of stored views. See {@link ColumnResolver}. */

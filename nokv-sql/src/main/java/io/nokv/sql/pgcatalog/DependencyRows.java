@@ -5,6 +5,7 @@ import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.ViewCodec;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -79,8 +80,9 @@ final class DependencyRows {
         }
         RelationRows.forEachDefault(catalog, (oid, table, number) -> {
             Relation.Attribute column = table.columns().get(number - 1);
-            relations.sequenceOf(table, column)
-                    .ifPresent(sequence -> add(rows, "pg_attrdef", oid, "pg_class", sequence.oid(), "n"));
+            catalog.names().parseExpression(Objects.requireNonNull(column.initial())).drawnSequences()
+                    .forEach(name -> relations.find(table.schema(), name)
+                            .ifPresent(sequence -> add(rows, "pg_attrdef", oid, "pg_class", sequence.oid(), "n")));
         });
     }
 

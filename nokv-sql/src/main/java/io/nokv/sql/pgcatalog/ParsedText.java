@@ -27,6 +27,9 @@ public interface ParsedText {
     @Nullable
     String drawnSequence();
 
+    /** Returns the lower-case names of the permanent sequences for which the text calls nextval. */
+    List<String> drawnSequences();
+
     /** Returns the values of the strings in their order. */
     List<String> strings();
 

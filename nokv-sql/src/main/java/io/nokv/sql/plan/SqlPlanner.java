@@ -40,6 +40,7 @@ import io.nokv.sql.parse.SessionCommand;
 import io.nokv.sql.parse.SqlGrammar;
 import io.nokv.sql.parse.UserStatement;
 import io.nokv.sql.parse.syntax.StatementParser;
+import io.nokv.sql.parse.syntax.StoredText;
 import io.nokv.sql.pgcatalog.ColumnOrigins;
 import io.nokv.sql.plan.convert.ColumnLabels;
 import io.nokv.sql.plan.convert.ConversionBuilder;
@@ -359,7 +360,7 @@ public final class SqlPlanner {
             TableDefinition.Field field = table.fields().get(column);
             Dialect dialect = relations.plannedDialect(field.dialect(),
                     Objects.requireNonNullElse(field.initial(), ""));
-            if ((field.dialect() == null && field.sequence() != null)
+            if ((field.dialect() == null && (field.sequence() != null || StoredText.sequenceOf(field.initial()) != null))
                     || dialect == Dialect.exact(SqlPlanner.this.grammar.types())) {
                 return null;
             }

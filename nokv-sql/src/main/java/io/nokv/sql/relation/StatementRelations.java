@@ -49,6 +49,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.sql.SqlCall;
@@ -146,8 +147,9 @@ public final class StatementRelations implements RelationResolver {
      * read other data.
      *
      * @param place completes "in", such as "a CHECK constraint"
+     * @param isAllowed accepts further calls
      */
-    public static void requireSelfContained(String expression, String place) {
+    public static void requireSelfContained(String expression, String place, Predicate<SqlCall> isAllowed) {
         StatementParser.expression(expression).accept(new SqlBasicVisitor<@Nullable Void>() {
             @Override
             public @Nullable Void visit(SqlCall call) {
@@ -155,7 +157,8 @@ public final class StatementRelations implements RelationResolver {
                     throw SqlState.NOT_SUPPORTED.failure("cannot use a subquery in " + place);
                 }
                 String name = lower(Trees.name(call));
-                if (FunctionEffects.has(name, Effect.CHANGE) || FunctionEffects.has(name, Effect.PRIVILEGED_READ)) {
+                if ((FunctionEffects.has(name, Effect.CHANGE) || FunctionEffects.has(name, Effect.PRIVILEGED_READ))
+                        && !isAllowed.test(call)) {
                     throw SqlState.NOT_SUPPORTED.failure("cannot call " + name + " in " + place
                             + ", because it would run with the privileges of the user who writes the row");
                 }

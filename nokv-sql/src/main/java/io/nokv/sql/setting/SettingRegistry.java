@@ -56,7 +56,7 @@ public final class SettingRegistry {
             // The session
             of(Dialect.SETTING, "postgresql", (_, text, _) -> Dialect.parse(text).label()),
             of(SNAPSHOT, "", TEXT),
-            of(SNAPSHOT_VIEWS, "off", BOOLEAN),
+            of(SNAPSHOT_VIEWS, "on", BOOLEAN),
             of(ACCEPTED_NAMES, "", TEXT),
             of("application_name", "", TEXT).asReported(),
             of("TimeZone", "UTC", (_, text, _) -> TimeZones.parse(text).name()).asReported(),

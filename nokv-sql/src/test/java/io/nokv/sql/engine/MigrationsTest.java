@@ -103,7 +103,6 @@ final class MigrationsTest extends DefinitionFixture {
         assertEquals(List.of(), notices);
 
         execute("CREATE TABLE kept (LIKE s INCLUDING ALL)");
-        noticed("its own sequence");
         check("true", "INSERT INTO kept (name) VALUES ('d') RETURNING id > 5");
         login("bob");
         execute(copy, "INSERT INTO s (name) VALUES ('e')");
@@ -111,11 +110,11 @@ final class MigrationsTest extends DefinitionFixture {
     }
 
     @Test
-    void aDefinitionThatChangesItsMeaningCausesAWarning() {
+    void aDefinitionThatKeepsItsMeaningCausesNoWarning() {
         execute("ALTER TABLE t ALTER n TYPE bigint, ADD a interval(6), ADD b numeric(2, 2), ADD c interval(0), ADD d numeric(5, -2)");
         assertEquals(List.of(), notices);
         execute("CREATE TABLE u (LIKE t INCLUDING DEFAULTS)");
-        noticed("its own sequence");
+        assertEquals(List.of(), notices);
         execute("INSERT INTO u TABLE t", "INSERT INTO u (n) VALUES (2)");
         check("2", "SELECT count(DISTINCT k) FROM u");
     }

@@ -59,7 +59,7 @@ final class ViewRightsTest {
     }
 
     @Test
-    void aPinnedSessionWarnsOfAChangedViewOrUsesItsFormerDefinition() {
+    void aPinnedSessionUsesTheFormerDefinitionOfAViewOrWarns() {
         List.of("CREATE USER root SUPERUSER", "CREATE USER bob", "GRANT SELECT ON MOUNT m TO bob",
                 "CREATE VIEW split AS SELECT 8 AS n", "CREATE VIEW outer_view AS SELECT n FROM split",
                 "CREATE VIEW dropped AS SELECT 1 AS n", "CREATE VIEW taken AS SELECT 1 AS n",
@@ -73,10 +73,12 @@ final class ViewRightsTest {
             sql.update(bob, "CREATE VIEW taken AS SELECT 2 AS n");
             sql.update(bob, "SET nokv.snapshot = 'v1'");
             String read = "SELECT n FROM outer_view";
+            assertEquals("[[8]]", sql.rows(bob, read).toString());
+            sql.update(bob, "SET nokv.snapshot_views = off");
             assertEquals("[[5]]", sql.rows(bob, read).toString());
             assertTrue(warnings.toString().matches(".view split .*nokv.snapshot_views.*"), warnings::toString);
 
-            sql.update(bob, "SET nokv.snapshot_views = on");
+            sql.update(bob, "RESET nokv.snapshot_views");
             assertEquals("[[8]]", sql.rows(bob, read).toString());
             assertEquals("[[outer_view], [split]]", sql.rows(bob,
                     "SELECT viewname FROM pg_views WHERE viewname IN ('split', 'outer_view', 'dropped', 'taken') ORDER BY 1")

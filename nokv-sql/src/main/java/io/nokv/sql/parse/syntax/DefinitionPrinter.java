@@ -66,7 +66,7 @@ public final class DefinitionPrinter {
         }
     }
 
-    private void set(SqlParserPos position, String printed) {
+    void set(SqlParserPos position, String printed) {
         Token token = parsed.tokensFrom(position).getFirst();
         parts.put(token.start(), new Part(token.end(), () -> printed));
     }

@@ -9,12 +9,14 @@ import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.TypeNames;
 import io.nokv.sql.parse.ZonedTimes;
+import io.nokv.sql.pgcatalog.Identifiers;
 import io.nokv.sql.pgcatalog.ParsedText;
 import io.nokv.sql.pgcatalog.SequenceFunctions;
 import io.nokv.sql.row.Trees;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,6 +26,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlCharStringLiteral;
@@ -58,6 +61,7 @@ public final class StoredText implements ParsedText {
     private final List<SqlIdentifier> types = new ArrayList<>();
     private final List<SqlParserPos> localTimes = new ArrayList<>();
     private final Set<String> bounds = new HashSet<>();
+    private final List<SqlCharStringLiteral> sequences = new ArrayList<>();
 
     private StoredText(String text, Function<QueryParser, SqlNode> rule) {
         TokenStream source = new TokenStream(text, () -> {});
@@ -111,6 +115,9 @@ public final class StoredText implements ParsedText {
                             bounds.add(string.getValueAs(String.class));
                         }
                     }
+                }
+                if (argumentOfNextval(call) instanceof SqlCharStringLiteral name) {
+                    sequences.add(name);
                 }
                 if (call instanceof SqlSelect select) {
                     addRelations(select.getFrom(), common);
@@ -209,10 +216,45 @@ public final class StoredText implements ParsedText {
 
     @Override
     public @Nullable String drawnSequence() {
-        return tree instanceof SqlCall call && Trees.name(call).equals("nextval") && call.operandCount() == 1
-                && call.operand(0) instanceof SqlCharStringLiteral name
-                        ? SequenceFunctions.storedName(name.getValueAs(String.class))
-                        : null;
+        return tree instanceof SqlCall call && argumentOfNextval(call) instanceof SqlCharStringLiteral name
+                ? storedSequence(name)
+                : null;
+    }
+
+    private static @Nullable SqlNode argumentOfNextval(SqlCall call) {
+        return Trees.name(call).equals("nextval") && call.operandCount() == 1 ? call.operand(0) : null;
+    }
+
+    private static @Nullable String storedSequence(SqlCharStringLiteral name) {
+        return SequenceFunctions.storedName(name.getValueAs(String.class));
+    }
+
+    /** Returns whether a call is one of nextval that names a permanent sequence by a constant. */
+    public static boolean drawsStoredSequence(SqlCall call) {
+        return argumentOfNextval(call) instanceof SqlCharStringLiteral name && storedSequence(name) != null;
+    }
+
+    /** Works like {@link #drawnSequences()} for a default, which may be absent. */
+    public static List<String> sequencesOf(@Nullable String expression) {
+        return expression == null ? List.of() : ofExpression(expression).drawnSequences();
+    }
+
+    @Override
+    public List<String> drawnSequences() {
+        return sequences.stream().map(StoredText::storedSequence).filter(Objects::nonNull).distinct().toList();
+    }
+
+    /** Returns the text with qualified names in its calls of nextval. {@code rename} maps lower-case names. */
+    public String withSequences(UnaryOperator<String> rename) {
+        Map<Integer, String> names = new HashMap<>();
+        for (SqlCharStringLiteral literal : sequences) {
+            String name = storedSequence(literal);
+            if (name != null) {
+                names.put(indexOfString(literal.getParserPosition(), literal.getValueAs(String.class)),
+                        "public." + Identifiers.quote(rename.apply(name)));
+            }
+        }
+        return printer().strings(names).print();
     }
 
     /** Returns whether the whole expression is a literal that means the same in every dialect. */
@@ -272,6 +314,33 @@ public final class StoredText implements ParsedText {
             }
         }
         return printer.print();
+    }
+
+    /**
+     * Returns the text with expressions for the versions that a constant names without a path: {@code FOR VERSION AS OF 'v1'} and {@code VERSION_OF('v1')}.
+     *
+     * @param expression returns null for a constant that stays
+     */
+    public String withVersions(Function<String, @Nullable String> expression) {
+        DefinitionPrinter printer = printer();
+        for (int i = 2; i < tokens.size(); i++) {
+            Token token = tokens.get(i);
+            boolean isClause = i > 2 && hasKeys(i - 3, "VERSION", "AS", "OF")
+                    && tables.stream().anyMatch(span -> span.versionEnd() == token.end());
+            boolean isCall = hasKeys(i - 2, "VERSION_OF", "(") && hasKeys(i + 1, ")");
+            String bound = token.kind() == Token.Kind.STRING && (isClause || isCall)
+                    ? expression.apply(token.value())
+                    : null;
+            if (bound != null) {
+                printer.set(token.position(), bound);
+            }
+        }
+        return printer.print();
+    }
+
+    private boolean hasKeys(int first, String... keys) {
+        return first + keys.length <= tokens.size()
+                && IntStream.range(0, keys.length).allMatch(i -> tokens.get(first + i).key().equals(keys[i]));
     }
 
     public DefinitionPrinter printer() {

@@ -20,7 +20,7 @@ public final class Portability {
     /** The functions that read the namespace with the user's rights, or use the session's random numbers. */
     private static final Set<String> READING = Set.of("PATH_OF", "INODE_OF", "NOKV_INODE_IN", "NOKV_INODE_BESIDE",
             "NOKV_INODE_FOR", "NOKV_CONTENT_OF", "NOKV_VERSION_AT",
-            "NOKV_ONLY_MOUNT", "VERSION_OF", "VERSION", "SNAPSHOT_EXPIRY",
+            "NOKV_ONLY_MOUNT", "VERSION_OF", "SNAPSHOT_VERSION", "VERSION", "SNAPSHOT_EXPIRY",
             DatasetFunctions.SAMPLED);
 
     private Portability() {}
