@@ -138,9 +138,11 @@ final class NokvConnection extends RefusingConnection {
     int isolation(String setting) throws SQLException {
         try (Statement statement = createStatement();
                 ResultSet level = statement.executeQuery("SHOW " + setting)) {
-            return level.next() && level.getString(1).equals("repeatable read")
-                    ? TRANSACTION_REPEATABLE_READ
-                    : TRANSACTION_READ_COMMITTED;
+            return switch (level.next() ? level.getString(1) : "") {
+                case "serializable" -> TRANSACTION_SERIALIZABLE;
+                case "repeatable read" -> TRANSACTION_REPEATABLE_READ;
+                default -> TRANSACTION_READ_COMMITTED;
+            };
         }
     }
 

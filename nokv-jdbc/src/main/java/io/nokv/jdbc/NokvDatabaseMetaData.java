@@ -98,7 +98,8 @@ class NokvDatabaseMetaData extends AvaticaDatabaseMetaData {
 
     @Override
     public boolean supportsTransactionIsolationLevel(int level) {
-        return level == Connection.TRANSACTION_REPEATABLE_READ || level == Connection.TRANSACTION_READ_COMMITTED;
+        return level == Connection.TRANSACTION_REPEATABLE_READ || level == Connection.TRANSACTION_READ_COMMITTED
+                || level == Connection.TRANSACTION_SERIALIZABLE;
     }
 
     @Override

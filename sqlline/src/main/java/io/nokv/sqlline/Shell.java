@@ -148,9 +148,11 @@ public final class Shell {
     private static Map<String, String> withDefaults(Map<String, String> settings, Connection connection)
             throws SQLException {
         Map<String, String> all = new LinkedHashMap<>();
-        all.put("isolation", connection.getTransactionIsolation() == Connection.TRANSACTION_READ_COMMITTED
-                ? "TRANSACTION_READ_COMMITTED"
-                : "TRANSACTION_REPEATABLE_READ");
+        all.put("isolation", switch (connection.getTransactionIsolation()) {
+            case Connection.TRANSACTION_READ_COMMITTED -> "TRANSACTION_READ_COMMITTED";
+            case Connection.TRANSACTION_SERIALIZABLE -> "TRANSACTION_SERIALIZABLE";
+            default -> "TRANSACTION_REPEATABLE_READ";
+        });
         all.putAll(settings);
         return all;
     }

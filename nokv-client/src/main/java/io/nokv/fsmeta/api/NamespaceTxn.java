@@ -2,6 +2,8 @@ package io.nokv.fsmeta.api;
 
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A transaction: its reads see its own changes. Not thread-safe. */
 public interface NamespaceTxn extends NamespaceView {
@@ -145,6 +147,15 @@ public interface NamespaceTxn extends NamespaceView {
      * must reveal nothing that it has read until {@link #commit} or {@link #close} has returned. Both wait until that version is durable.
      */
     default void readUnsynced() {}
+
+    /**
+     * Makes the transaction serializable with all others that call this. From now on it records its reads, and fails with CONFLICT rather than commit after
+     * a serializable transaction that has changed them. {@link #restartAt} forgets the reads only if there were none before its mark.
+     */
+    void makeSerializable();
+
+    /** Runs reads that {@link #makeSerializable} does not record, because their results do not affect the caller's changes. */
+    <T extends @Nullable Object> T unrecorded(Supplier<T> reads);
 
     /**
      * Returns a view that shows this transaction's changes so far, and none of its later changes. The caller closes it before the transaction opens

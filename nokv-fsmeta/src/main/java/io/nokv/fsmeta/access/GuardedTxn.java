@@ -26,6 +26,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A transaction of one user, who must still have his rights when he commits. Not thread-safe. */
 final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn {
@@ -277,6 +278,16 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
         all.readUnsynced();
         steps.invalidate();
         invalidate();
+    }
+
+    @Override
+    public void makeSerializable() {
+        all.makeSerializable();
+    }
+
+    @Override
+    public <T extends @Nullable Object> T unrecorded(Supplier<T> reads) {
+        return all.unrecorded(reads);
     }
 
     @Override

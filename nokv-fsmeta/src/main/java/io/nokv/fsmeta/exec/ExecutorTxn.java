@@ -36,6 +36,7 @@ import io.nokv.fsmeta.exec.table.TableBudget;
 import io.nokv.fsmeta.exec.table.TableChanges;
 import io.nokv.fsmeta.exec.totals.PendingDeltas;
 import io.nokv.fsmeta.txn.CommitOutcome;
+import io.nokv.fsmeta.txn.ReadSet;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.AbstractList;
@@ -44,11 +45,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /** A transaction held by the caller. */
 final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     private record Mark(ChangeSet.Mark changes, int locks, int paths, int claims, TableBudget.Mark tables,
-            int publication) {}
+            int publication, boolean hasReads) {}
 
     private static final int MARK_BYTES = 200;
     /** A lock has an entry in the transaction and one in the lock table. */
@@ -82,6 +84,8 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     /** By mount. */
     private final Map<String, TableChanges> tables = new TreeMap<>();
     private boolean prepared;
+    /** Null unless the transaction is serializable. */
+    private ReadSet reads;
     /** Null until the first lock request. */
     private TransactionLocks locks;
     /** Null until the first claim. */
@@ -151,12 +155,27 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
 
     @Override
     boolean movesWithin(String mount) {
-        return changes.movesWithin(mount);
+        return reads != null || changes.movesWithin(mount);
     }
 
     @Override
     PendingDeltas pendingDeltas() {
-        return changes.totals;
+        return reads == null ? changes.totals : null;
+    }
+
+    @Override
+    public void makeSerializable() {
+        if (reads == null) {
+            reads = new ReadSet();
+            readThrough(reads.recording(txn));
+            tables.values().forEach(each -> each.readThrough(reads.recording(txn)));
+            rebase.validate(reads);
+        }
+    }
+
+    @Override
+    public <T> T unrecorded(Supplier<T> hidden) {
+        return reads == null ? hidden.get() : reads.without(hidden);
     }
 
     /** With what this transaction changes. */
@@ -188,14 +207,14 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         private final UsageChanges usage;
 
         FrozenView(Txn frozen, UsageChanges usage) {
-            super(ExecutorTxn.this.sources, frozen, null);
+            super(ExecutorTxn.this.sources, reads == null ? frozen : reads.recording(frozen), null);
             this.frozen = frozen;
             this.usage = usage;
         }
 
         @Override
         boolean movesWithin(String mount) {
-            return changes.movesWithin(mount);
+            return ExecutorTxn.this.movesWithin(mount);
         }
 
         @Override
@@ -216,7 +235,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
             reserve(1, 0);
             marks.add(new Mark(changes.mark(), locks == null ? 0 : locks.count(), changes.paths().mark(),
                     claims == null ? 0 : claims.mark(), tableBudget.mark(),
-                    publication == null ? 0 : publication.mark()));
+                    publication == null ? 0 : publication.mark(), reads != null && !reads.isEmpty()));
             return marks.size() - 1;
         });
     }
@@ -243,7 +262,8 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
 
     private void reserve(int moreMarks, int moreLocks) {
         memory.resize((long) MARK_BYTES * (marks.size() + moreMarks)
-                + (long) LOCK_BYTES * ((locks == null ? 0 : locks.count()) + moreLocks));
+                + (long) LOCK_BYTES * ((locks == null ? 0 : locks.count()) + moreLocks)
+                + (reads == null ? 0 : reads.bytes()));
     }
 
     private void undo(int mark) {
@@ -269,6 +289,9 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
             }
             if (locks != null) {
                 locks.restartAt(marks.get(mark).locks);
+            }
+            if (reads != null && !marks.get(mark).hasReads) {
+                reads.clear();
             }
             try {
                 rebase.toLatest();
@@ -342,12 +365,17 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
 
     @Override
     public TableWriter tables(String mount) {
-        return call(() -> tables.computeIfAbsent(mount,
-                _ -> new TableChanges(
-                        new TableChanges.Context(runner, changes, tableBudget, sources.tableCounters(),
-                                sources.unpublished(),
-                                this::afterTableWrite, this::locksWithRoom, this::requireOpen, columns.cache()),
-                        sources.mounts().number(txn, mount), mount)));
+        return call(() -> tables.computeIfAbsent(mount, _ -> {
+            TableChanges created = new TableChanges(
+                    new TableChanges.Context(runner, changes, tableBudget, sources.tableCounters(),
+                            sources.unpublished(), this::afterTableWrite, this::locksWithRoom, this::requireOpen,
+                            columns.cache()),
+                    sources.mounts().number(txn, mount), mount);
+            if (reads != null) {
+                created.readThrough(reads.recording(txn));
+            }
+            return created;
+        }));
     }
 
     private void afterTableWrite() {
@@ -498,6 +526,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
                         beforeWrite.run();
                     }
                     tableBudget.prepareCommit();
+                    rebase.orderCommit();
                     CommitOutcome outcome = locks == null ? changes.commit() : locks.commit(changes::commit);
                     if (outcome instanceof CommitOutcome.Committed committed) {
                         changes.shared.counters.changes.increment();

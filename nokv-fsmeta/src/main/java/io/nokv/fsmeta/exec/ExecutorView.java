@@ -90,7 +90,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads at one version, which cannot be collected before {@link #close}. */
 class ExecutorView implements NamespaceView {
     final ViewSources sources;
-    private final View view;
+    private View view;
     private final Retention retention;
     final ColumnReader columns;
     /** The statement that has opened this view; null for a transaction. */
@@ -128,6 +128,11 @@ class ExecutorView implements NamespaceView {
             releaseCache = remote.chargeCacheTo(sources.prefetchMemory());
             charged = remote;
         }
+    }
+
+    /** Replaces the view by one with the same rows. */
+    final void readThrough(View same) {
+        view = same;
     }
 
     /** Creates a view whose subclass overrides {@link #reads}, and which supports only the calls that need nothing else. */

@@ -50,6 +50,11 @@ public interface View {
         return null;
     }
 
+    /** Returns whether this view records what is read from it. A cache must then not answer in its place. */
+    default boolean recordsReads() {
+        return false;
+    }
+
     /** Returns the means to compute at the regions of this view, or null if its store is not a cluster. */
     default RemoteReads.@Nullable Fragments regions() {
         RemoteReads remote = remote();

@@ -11,7 +11,9 @@ public interface SessionState {
         /** Each statement reads the latest version. */
         READ_COMMITTED,
         /** All statements read one version. */
-        REPEATABLE_READ
+        REPEATABLE_READ,
+        /** As {@link #REPEATABLE_READ}, and the commit validates what the transaction has read. */
+        SERIALIZABLE
     }
 
     /** Returns the settings by lower-case name. The map is immutable, and may omit a setting that has never been set. */

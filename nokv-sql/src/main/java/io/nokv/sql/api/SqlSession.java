@@ -106,8 +106,8 @@ public interface SqlSession extends AutoCloseable {
     /** Sets a limit that no SQL statement can lift. Fails with 25001 once the transaction has run a statement. */
     void setReadOnly(boolean on);
 
-    /** Returns whether the level of the current transaction is REPEATABLE READ. */
-    boolean readsOneVersion();
+    /** Returns the level of the current transaction. */
+    SessionState.Isolation isolation();
 
     /**
      * Requests a level for all later transactions, and for the current one unless it has run a query. A rollback does not undo the request.

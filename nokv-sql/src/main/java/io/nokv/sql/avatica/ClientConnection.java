@@ -382,9 +382,11 @@ final class ClientConnection {
 
     /** Returns the session's isolation level as a constant of JDBC, and records it in {@link #reportedIsolation}. */
     int reportIsolation() {
-        reportedIsolation = session.readsOneVersion()
-                ? Connection.TRANSACTION_REPEATABLE_READ
-                : Connection.TRANSACTION_READ_COMMITTED;
+        reportedIsolation = switch (session.isolation()) {
+            case READ_COMMITTED -> Connection.TRANSACTION_READ_COMMITTED;
+            case REPEATABLE_READ -> Connection.TRANSACTION_REPEATABLE_READ;
+            case SERIALIZABLE -> Connection.TRANSACTION_SERIALIZABLE;
+        };
         return reportedIsolation;
     }
 }

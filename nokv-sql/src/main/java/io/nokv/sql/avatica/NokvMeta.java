@@ -329,8 +329,9 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         c.session.setIsolation(switch (level) {
             case Connection.TRANSACTION_READ_UNCOMMITTED, Connection.TRANSACTION_READ_COMMITTED -> "read committed";
             case Connection.TRANSACTION_REPEATABLE_READ -> "repeatable read";
+            case Connection.TRANSACTION_SERIALIZABLE -> "serializable";
             default -> throw Failures.of("0A000", "ISOLATION_NOT_SUPPORTED", "transaction isolation level " + level
-                    + " is not supported; use READ COMMITTED or REPEATABLE READ (snapshot isolation)");
+                    + " is not supported; use READ COMMITTED, REPEATABLE READ or SERIALIZABLE");
         });
     }
 

@@ -162,7 +162,7 @@ final class SessionContext {
     <T extends @Nullable Object> T read(Function<NamespaceView, T> reader) {
         NamespaceTxn txn = transaction.ifBegun();
         if (txn != null && !pin.isSet()) {
-            return reader.apply(txn);
+            return txn.unrecorded(() -> reader.apply(txn));
         }
         try (NamespaceView view = namespace
                 .view(pin.isSet()
@@ -195,6 +195,7 @@ final class SessionContext {
 
     /** Starts the execution of a plan. The caller ends it through {@link #active}. */
     Execution start(Run run, NamespaceView view) {
+        applyIsolation(view);
         if (uses != null) {
             uses.require(view, options.mount());
             if (transaction.inBlock() && !pin.isSet()) {
@@ -229,6 +230,7 @@ final class SessionContext {
 
     /** Starts an execution without a plan, which only checks for cancellation and the time limit. */
     Execution start(long statementId, long timeoutMillis, NamespaceView view) {
+        applyIsolation(view);
         return active.started(statementId,
                 new Execution(namespace, view, engine.ports(), terms(timeoutMillis, effectScope(true, false)),
                         new Object[0], OuterSlots.NONE));
@@ -244,7 +246,10 @@ final class SessionContext {
             return namespace.view(pin.version(namespace, options.mount(), engine.ports().clock()));
         }
         if (transaction.inBlock()) {
-            return transaction.isDirty() ? null : namespace.view(transaction.begin().version());
+            // A transaction that can never write is serializable at its version.
+            return transaction.isDirty() || (isSerializable() && !namespace.isReadOnly())
+                    ? null
+                    : namespace.view(transaction.begin().version());
         }
         long stalenessMillis = forbidsStaleReads ? 0 : options.maxStalenessMillis();
         return CallContext.current().withMaxStalenessMillis(stalenessMillis)
@@ -253,7 +258,17 @@ final class SessionContext {
 
     /** Returns whether the transaction must stay at its version, so that a locked row that has changed since is an error. */
     boolean keepsSnapshot() {
-        return state().isolation() == SessionState.Isolation.REPEATABLE_READ;
+        return state().isolation() != SessionState.Isolation.READ_COMMITTED;
+    }
+
+    private boolean isSerializable() {
+        return state().isolation() == SessionState.Isolation.SERIALIZABLE;
+    }
+
+    private void applyIsolation(NamespaceView view) {
+        if (view instanceof NamespaceTxn txn && isSerializable()) {
+            txn.makeSerializable();
+        }
     }
 
     /** Returns whether each statement of the open transaction reads the latest version. */

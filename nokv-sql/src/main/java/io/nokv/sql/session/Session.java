@@ -297,8 +297,8 @@ public final class Session implements SqlSession {
     }
 
     @Override
-    public boolean readsOneVersion() {
-        return settings.isolation() == SessionState.Isolation.REPEATABLE_READ;
+    public SessionState.Isolation isolation() {
+        return settings.isolation();
     }
 
     @Override

@@ -329,7 +329,7 @@ public final class Transaction {
         settings.fixModes();
         // The block of a text needs no version before its first change, unless all its queries must read the same one.
         boolean needsVersion = state == State.OPEN
-                && (textBlock == TextBlock.NONE || settings.isolation() == SessionState.Isolation.REPEATABLE_READ);
+                && (textBlock == TextBlock.NONE || settings.isolation() != SessionState.Isolation.READ_COMMITTED);
         if (statement.kind() != PreparedSql.Kind.CHANGE && !statement.locksRows()) {
             if (needsVersion) {
                 beginExecutor();

@@ -44,8 +44,8 @@ final class TransactionSettings implements SessionState {
     private boolean readOnlyConnection;
     /** Whether a query has fixed the modes of the transaction. */
     private boolean queried;
-    /** Whether that query has fixed the level READ COMMITTED. */
-    private boolean readCommitted;
+    /** The level that this query has fixed. */
+    private Isolation fixedLevel = Isolation.READ_COMMITTED;
 
     TransactionSettings(Settings initial, SessionMemory memory, Clock clock) {
         this.clock = clock;
@@ -129,15 +129,13 @@ final class TransactionSettings implements SessionState {
     void fixModes() {
         if (!queried) {
             queried = true;
-            readCommitted = !settings.current.isRepeatableRead();
+            fixedLevel = settings.current.isolation();
         }
     }
 
     @Override
     public Isolation isolation() {
-        return (queried ? readCommitted : !settings.current.isRepeatableRead())
-                ? Isolation.READ_COMMITTED
-                : Isolation.REPEATABLE_READ;
+        return queried ? fixedLevel : settings.current.isolation();
     }
 
     /** Sets the default level outside the transaction's control. The current transaction takes it too, if that is still possible. */

@@ -70,7 +70,7 @@ public final class SettingRegistry {
             of("idle_in_transaction_session_timeout", "0", TIMEOUT),
             of("idle_session_timeout", "0", TIMEOUT),
 
-            // Transactions. Only SERIALIZABLE defers.
+            // Transactions. DEFERRABLE has no effect, because a transaction that only reads never fails.
             of(Settings.ISOLATION, "read committed", ISOLATION),
             of(Settings.READ_ONLY, "off", BOOLEAN),
             of(Settings.DEFERRABLE, "off", BOOLEAN),

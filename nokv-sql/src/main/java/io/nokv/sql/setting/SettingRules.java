@@ -73,11 +73,7 @@ public final class SettingRules {
     }
 
     static String isolation(String name, String text) {
-        String level = oneOf(name, text, "serializable", "repeatable read", "read committed", "read uncommitted");
-        if (level.equals("serializable")) {
-            throw unsupported(name, level, "repeatable read");
-        }
-        return level;
+        return oneOf(name, text, "serializable", "repeatable read", "read committed", "read uncommitted");
     }
 
     static String matching(String name, String text, String regex) {

@@ -1,5 +1,6 @@
 package io.nokv.sql.setting;
 
+import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlFailure;
 import java.time.ZoneId;
 import java.util.Collections;
@@ -18,12 +19,11 @@ public final class Settings {
     public static final String DEFERRABLE = "transaction_deferrable";
     public static final String ISOLATION = "transaction_isolation";
     public static final String DEFAULT_ISOLATION = "default_transaction_isolation";
-    public static final String REPEATABLE_READ = "repeatable read";
 
     private final Map<String, String> values;
     private final ZoneId zone;
     private final boolean readOnly;
-    private final boolean isRepeatableRead;
+    private final SessionState.Isolation isolation;
     private final long timeoutMillis;
     private final long lockTimeoutMillis;
     private final long idleInTransactionMillis;
@@ -33,7 +33,11 @@ public final class Settings {
         this.values = Collections.unmodifiableMap(values);
         this.zone = zone;
         readOnly = get(READ_ONLY).equals("on");
-        isRepeatableRead = get(ISOLATION).equals(REPEATABLE_READ);
+        isolation = switch (get(ISOLATION)) {
+            case "serializable" -> SessionState.Isolation.SERIALIZABLE;
+            case "repeatable read" -> SessionState.Isolation.REPEATABLE_READ;
+            default -> SessionState.Isolation.READ_COMMITTED;
+        };
         timeoutMillis = SettingRules.millis("statement_timeout", get("statement_timeout"));
         lockTimeoutMillis = SettingRules.millis("lock_timeout", get("lock_timeout"));
         idleInTransactionMillis = SettingRules.millis("idle_in_transaction_session_timeout",
@@ -170,9 +174,9 @@ public final class Settings {
         return zone;
     }
 
-    /** Returns whether the level of the current transaction is REPEATABLE READ. */
-    public boolean isRepeatableRead() {
-        return isRepeatableRead;
+    /** Returns the level of the current transaction. */
+    public SessionState.Isolation isolation() {
+        return isolation;
     }
 
     /** Returns whether the current transaction is read-only. */

@@ -148,15 +148,15 @@ class NokvMetaTest {
     }
 
     @Test
-    void readUncommittedIsRaisedAndSerializableRejected() {
+    void readUncommittedIsRaisedAndNoTransactionsRejected() {
         ConnectionHandle c = open("c");
-        for (int level : new int[]{1, 2, 4}) {
+        for (int level : new int[]{1, 2, 4, 8}) {
             assertEquals(Math.max(2, level), meta.connectionSync(c,
                     new org.apache.calcite.avatica.ConnectionPropertiesImpl().setTransactionIsolation(level))
                     .getTransactionIsolation());
         }
         assertEquals("0A000", state(() -> meta.connectionSync(c,
-                new org.apache.calcite.avatica.ConnectionPropertiesImpl().setTransactionIsolation(8))));
+                new org.apache.calcite.avatica.ConnectionPropertiesImpl().setTransactionIsolation(0))));
         assertEquals("3F000", state(() -> meta.connectionSync(c,
                 new org.apache.calcite.avatica.ConnectionPropertiesImpl().setSchema("other"))));
     }

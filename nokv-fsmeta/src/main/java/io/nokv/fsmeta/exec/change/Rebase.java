@@ -10,6 +10,7 @@ import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.TableKeys;
 import io.nokv.fsmeta.record.inode.RefreshedRows;
 import io.nokv.fsmeta.txn.CommitOutcome;
+import io.nokv.fsmeta.txn.ReadSet;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
@@ -23,16 +24,33 @@ import org.jspecify.annotations.Nullable;
  * Any other conflict fails the transaction. Not thread-safe.
  */
 public final class Rebase {
+    private static final long SERIAL_COMMITS = Topic.SERIAL_COMMITS.of(Keys.SYSTEM_MOUNT);
+
     private final ChangeSet changes;
     private final Txn txn;
     private final Runnable limitMemory;
     private int failedCommits;
+    /** Null unless the transaction is serializable. */
+    private @Nullable ReadSet reads;
 
     /** @param limitMemory runs between the steps of a long merge */
     public Rebase(ChangeSet changes, Runnable limitMemory) {
         this.changes = changes;
         this.txn = changes.txn;
         this.limitMemory = limitMemory;
+    }
+
+    /** Lets the transaction move only while the rows that it has read are unchanged. */
+    public void validate(ReadSet ofTransaction) {
+        reads = ofTransaction;
+    }
+
+    /** Makes an attempt to commit fail if a serializable transaction has committed after the version to which the reads are validated. */
+    public void orderCommit() {
+        if (reads != null && !txn.isReadOnly()) {
+            txn.requireUnchanged(SERIAL_COMMITS, txn.version());
+            txn.announce(SERIAL_COMMITS);
+        }
     }
 
     /** Moves to the latest version. After a failure, the caller must roll back to a mark or close the transaction. */
@@ -86,7 +104,7 @@ public final class Rebase {
     private boolean isTransient(CommitOutcome failure) {
         return switch (failure) {
             case CommitOutcome.Outdated(long topic) ->
-                changes.mounts().stream().anyMatch(m -> Topic.SETTINGS.of(m.mount) == topic);
+                topic == SERIAL_COMMITS || changes.mounts().stream().anyMatch(m -> Topic.SETTINGS.of(m.mount) == topic);
             case CommitOutcome.Conflict(byte[] key) -> isTransient(key);
             case CommitOutcome.AlreadyExists(byte[] key) -> isTransient(key);
             case CommitOutcome.Missing(byte[] key) -> isTransient(key);
@@ -117,6 +135,11 @@ public final class Rebase {
         boolean advances = newer.version() > txn.version();
         if (!advances && !findsAll && changes.mounts().stream().allMatch(m -> m.parents.isEmpty())) {
             return;
+        }
+        if (advances && reads != null
+                && reads.findChanged(changes.shared.runner.viewAt(txn.version()), newer) != null) {
+            throw new NamespaceException(Reason.CONFLICT,
+                    "could not serialize access: a concurrent transaction has changed what this one has read");
         }
         List<Runnable> afterwards = new ArrayList<>();
         View target = advances ? newer : changes.shared.runner.viewAt(txn.version());

@@ -5,8 +5,6 @@ import io.nokv.base.tree.Ancestors;
 import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.exec.support.TopicCache;
-import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -98,14 +96,14 @@ public final class AncestorCache {
 
     /** Caches the parent of a directory at the version of {@code reads}, unless the reading transaction has changed the directory. */
     void offerParent(NamespaceReads reads, long directory, long parent) {
-        if (!(reads.view instanceof Txn txn && txn.written(Keys.inode(reads.mount, directory)) != null)) {
+        if (!DirectoryCache.isChangedBy(reads, directory)) {
             memo(Fact.PARENT, reads).put(directory, parent);
         }
     }
 
     /** Returns the parent of a directory that exists, or 0 for a root. It sees the moves of the reading transaction. */
     public long parentOf(NamespaceReads reads, long directory) {
-        if (reads.view instanceof Txn txn && txn.written(Keys.inode(reads.mount, directory)) != null) {
+        if (DirectoryCache.isChangedBy(reads, directory)) {
             return reads.parentOf(directory);
         }
         Memo<Long> parents = memo(Fact.PARENT, reads);

@@ -120,10 +120,10 @@ public abstract sealed class DirectoryCache permits ExclusiveDirectoryCache, Sha
         return reads.view instanceof Txn txn && !txn.isReadOnly() ? txn : null;
     }
 
-    /** Returns whether the reader has moved a directory or changed its permissions. Both write its I row. */
+    /** Returns whether the reader has moved a directory or changed its permissions, which both write its I row, or must read every row itself. */
     static boolean isChangedBy(NamespaceReads reads, long directory) {
         Txn txn = writer(reads);
-        return txn != null && txn.written(Keys.inode(reads.mount, directory)) != null;
+        return txn != null && (txn.recordsReads() || txn.written(Keys.inode(reads.mount, directory)) != null);
     }
 
     long get(NamespaceReads reads, long parent, byte[] name) {

@@ -35,6 +35,8 @@ public enum Topic {
     LEASES_BEGIN(31, false),
     /** The end of a period in which a cluster may have directory leases. The topic belongs to mount 0. */
     LEASES_END(32, false),
+    /** The commit of a serializable transaction. The topic belongs to mount 0. */
+    SERIAL_COMMITS(34, false),
     /** The holds of backups. The topic belongs to mount 0. */
     HOLDS(27, false),
     /** The definitions and grants of a mount's tables and views. */
@@ -117,6 +119,9 @@ public enum Topic {
         }
         if (code >= SESSION_SHARES) {
             return "the concurrent end of a session";
+        }
+        if (code == SERIAL_COMMITS.code) {
+            return "the commits of other serializable transactions";
         }
         return code == SETTINGS.code
                 ? "a concurrent change of the mount's quotas, indexes or subtree authorities"

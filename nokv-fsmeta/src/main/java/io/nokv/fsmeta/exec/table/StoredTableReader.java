@@ -44,7 +44,7 @@ public class StoredTableReader implements TableReader {
 
     final TxnRunner runner;
     final long mount;
-    private final View view;
+    private View view;
     private final Runnable requireOpen;
     /** The statement for which the view was opened. Null if there is none, and for a transaction, which serves many. */
     private final @Nullable StatementScope statement;
@@ -70,6 +70,11 @@ public class StoredTableReader implements TableReader {
     @SuppressWarnings("NullAway") // Scans do not use the runner.
     public static TableReader ofScans(View view, long mount, Runnable requireOpen, @Nullable ColumnCache cache) {
         return new StoredTableReader(null, view, mount, requireOpen, null, cache);
+    }
+
+    /** Replaces the view by one with the same rows. */
+    public final void readThrough(View same) {
+        view = same;
     }
 
     /** Runs {@code action} while the view is open, and translates the failures of the store. */

@@ -5,12 +5,10 @@ import static io.nokv.sim.namespace.Clients.MOUNT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.nokv.base.codec.Bytes;
 import io.nokv.base.port.Promise;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.record.TableKeys;
 import io.nokv.sim.Seeds;
-import io.nokv.sim.store.StoreMachine;
 import io.nokv.sim.world.World;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.table.StoredTableCodec;
@@ -123,7 +121,7 @@ class ShortStatementsSimTest {
             for (int faults = Tier.size(4, 12); faults > 0; faults--) {
                 int goal = steps + 60;
                 cluster.await("the clients make progress", () -> steps >= goal);
-                inject(boundaries.get(random.nextInt(boundaries.size())));
+                cluster.injectFault(random, boundaries.get(random.nextInt(boundaries.size())), this::startClients);
             }
             isStopping = true;
             clients.forEach(Promise::await);
@@ -140,32 +138,6 @@ class ShortStatementsSimTest {
                 keys.add(MountKeys.of(admin.number("SELECT INODE_OF('/work/out')")));
             }
             return keys;
-        }
-
-        private void inject(byte[] boundary) {
-            int node = 1 + random.nextInt(3);
-            switch (random.nextInt(6)) {
-                case 0 -> {
-                    StoreMachine victim = cluster.stores().machine(cluster.awaitLeader(boundary).process().id());
-                    victim.crash();
-                    cluster.pause(random.nextInt(3_000) * MILLI);
-                    victim.start();
-                    cluster.await("the node serves again", () -> cluster.serving().size() == SqlCluster.NODES);
-                    cluster.process(victim.id()).connectRowLocks();
-                    startClients(cluster.process(victim.id()));
-                }
-                case 1 -> {
-                    cluster.isolate(node);
-                    cluster.pause(random.nextInt(2_500) * MILLI);
-                    cluster.world().net().heal();
-                }
-                case 2 -> cluster.tryTransfer(random.nextBoolean() ? Bytes.EMPTY : boundary, node);
-                case 3 -> cluster.tryMerge(boundary);
-                default -> {
-                    cluster.trySplit(boundary);
-                    cluster.tryTransfer(boundary, node);
-                }
-            }
         }
 
         private void startClients(ClusterProcess process) {

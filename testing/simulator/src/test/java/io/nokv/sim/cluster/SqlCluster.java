@@ -4,8 +4,11 @@ import static io.nokv.sim.namespace.Clients.MOUNT;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.control.members.Member;
+import io.nokv.sim.store.StoreMachine;
 import io.nokv.sim.world.World;
 import java.util.List;
+import java.util.Random;
+import java.util.function.Consumer;
 
 /** A simulated cluster in PostgreSQL mode, with the users {@code admin} and {@code ada}. Node 4 has no replicas, and nothing is scheduled. */
 final class SqlCluster extends SimulatedCluster {
@@ -41,6 +44,33 @@ final class SqlCluster extends SimulatedCluster {
 
     SqlClient connect(long node, String user) {
         return on(node, process -> new SqlClient(process, user));
+    }
+
+    /** Crashes or isolates a node for a while, or splits, merges or moves the region at a key. {@code restarted} receives a node after its crash. */
+    void injectFault(Random random, byte[] boundary, Consumer<ClusterProcess> restarted) {
+        int node = 1 + random.nextInt(3);
+        switch (random.nextInt(6)) {
+            case 0 -> {
+                StoreMachine victim = stores().machine(awaitLeader(boundary).process().id());
+                victim.crash();
+                pause(random.nextInt(3_000) * MILLI);
+                victim.start();
+                await("the node serves again", () -> serving().size() == NODES);
+                process(victim.id()).connectRowLocks();
+                restarted.accept(process(victim.id()));
+            }
+            case 1 -> {
+                isolate(node);
+                pause(random.nextInt(2_500) * MILLI);
+                world().net().heal();
+            }
+            case 2 -> tryTransfer(random.nextBoolean() ? Bytes.EMPTY : boundary, node);
+            case 3 -> tryMerge(boundary);
+            default -> {
+                trySplit(boundary);
+                tryTransfer(boundary, node);
+            }
+        }
     }
 
     /** Runs a statement on its client's node, and returns the rows. */
