@@ -160,6 +160,7 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
         }
         zone(properties);
         removeFixed(properties);
+        PgJdbcProperties.translate(properties);
         for (String name : new String[]{"statementTimeoutMillis", "maxStalenessMillis", "connectTimeoutMillis",
                 "networkTimeoutMillis",
                 "fetchSize"}) {
@@ -168,7 +169,7 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
     }
 
     private static void check(String name) throws SQLException {
-        if (!NAMES.contains(name) && !FIXED.containsKey(name)) {
+        if (!NAMES.contains(name) && !FIXED.containsKey(name) && !PgJdbcProperties.has(name)) {
             throw new SQLException("unknown connection property '" + name + "'; valid properties are "
                     + String.join(", ", new java.util.TreeSet<>(NAMES)), "08001");
         }

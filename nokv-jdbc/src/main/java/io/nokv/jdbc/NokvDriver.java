@@ -115,6 +115,7 @@ public final class NokvDriver extends UnregisteredDriver {
                     ConnectionUrl.withoutPassword(url), avatica(parsed), link,
                     parsed);
             connection.open(forServer(parsed));
+            PgJdbcProperties.applySettings(parsed.properties(), connection);
             opened = true;
             return connection;
         } catch (RuntimeException e) {

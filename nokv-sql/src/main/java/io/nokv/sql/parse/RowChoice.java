@@ -116,7 +116,7 @@ public final class RowChoice {
         return meant(a, columns).equalsDeep(meant(b, columns), Litmus.IGNORE);
     }
 
-    /** Without the direction; the column of the result that a number or an alias means. */
+    /** Without the direction; the column of the result that a number or a name means. */
     private static SqlNode meant(SqlNode key, SqlNodeList columns) {
         SqlNode plain = key;
         while (plain.getKind() == SqlKind.DESCENDING || plain.getKind() == SqlKind.NULLS_FIRST
@@ -131,8 +131,8 @@ public final class RowChoice {
         }
         if (plain instanceof SqlIdentifier name && name.isSimple()) {
             for (SqlNode column : columns) {
-                if (column.getKind() == SqlKind.AS
-                        && ((SqlCall) column).operand(1).toString().equalsIgnoreCase(name.getSimple())) {
+                SqlNode label = column.getKind() == SqlKind.AS ? ((SqlCall) column).operand(1) : column;
+                if (label instanceof SqlIdentifier last && last.names.getLast().equalsIgnoreCase(name.getSimple())) {
                     plain = column;
                 }
             }

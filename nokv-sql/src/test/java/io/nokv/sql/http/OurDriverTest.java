@@ -552,6 +552,22 @@ class OurDriverTest {
     }
 
     @Test
+    void theUsualPropertiesOfPgJdbcApply() throws SQLException {
+        String url = "jdbc:nokv://127.0.0.1:" + proxy.port() + "/main?socketTimeout=30&connectTimeout=5&tcpKeepAlive=true"
+                + "&reWriteBatchedInserts=true&defaultRowFetchSize=7&ApplicationName=it's&currentSchema=nokv";
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement statement = connection.createStatement()) {
+            assertEquals(30_000, connection.getNetworkTimeout());
+            assertEquals(7, statement.getFetchSize());
+            assertEquals("it's", connection.getClientInfo("ApplicationName"));
+            ResultSet path = statement.executeQuery("SHOW search_path");
+            assertTrue(path.next());
+            assertEquals("nokv", path.getString(1));
+        }
+        refused(url + "&socketTimeout=soon", "'socketTimeout' must be a whole number");
+    }
+
+    @Test
     void urlsAndPropertiesAreChecked() {
         int port = proxy.port();
         refused("jdbc:nokv://127.0.0.1:" + port + "/main?fetchsize=5", "unknown connection property 'fetchsize'");
