@@ -15,6 +15,7 @@ import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.sql.api.Backend;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -37,6 +38,8 @@ import picocli.CommandLine.Spec;
 public final class FuseCommand extends GatewayCommand {
     /** The variable with which the launcher tells the process that it has started for {@code --background}. */
     private static final String DETACH = "NOKV_FUSE_DETACH";
+    /** The variable with which the launcher tells the process to end with its input, for {@code --run}. */
+    private static final String JOB = "NOKV_FUSE_JOB";
 
     @Parameters(paramLabel = "DIR", description = "The existing local directory on which the file system appears, or /dev/fd/N for a descriptor that another program has mounted.")
     private Path mountPoint = Path.of("");
@@ -60,6 +63,10 @@ public final class FuseCommand extends GatewayCommand {
 
     @Option(names = "--background", description = "Returns when the file system is usable, and leaves its process running. Fails with the cause if nothing was mounted.")
     private boolean background;
+
+    @Option(names = "--run", arity = "1..*", paramLabel = "PROGRAM", description = "Runs a program with all following arguments, and unmounts when it has ended. "
+            + "No signal ends the mount earlier. The exit code is the program's.")
+    private List<String> program = List.of();
 
     @Option(names = "--log", paramLabel = "FILE", description = "The file to which a mount in the background appends its log. Default: syslog, with the tag nokv-fuse.")
     private @Nullable Path log;
@@ -89,7 +96,11 @@ public final class FuseCommand extends GatewayCommand {
         if (snapshot != null && nameCacheMillis != 0) {
             throw new IOException("--name-cache cannot be combined with --snapshot, whose names are always cached");
         }
-        if (background && foreground) {
+        if (!program.isEmpty()) {
+            throw new IOException("--run needs the launcher, and a space before the program");
+        } else if (background && isJob()) {
+            throw new IOException("--background cannot be combined with --run");
+        } else if (background && foreground) {
             throw new IOException("--background cannot be combined with --foreground");
         } else if (background && System.getenv(DETACH) == null) {
             throw new IOException("--background needs the launcher; run the nokv script instead of java");
@@ -111,7 +122,7 @@ public final class FuseCommand extends GatewayCommand {
                             + "if an earlier nokv fuse was killed");
         }
         // A repeated script would stack file systems, and its umount would end only the last.
-        if (background && FuseMount.isMountedOn(mountPoint)) {
+        if ((background || isJob()) && FuseMount.isMountedOn(mountPoint)) {
             throw new IOException("a NoKV file system is already mounted on " + mountPoint
                     + "; unmount it first, or name another directory");
         }
@@ -136,8 +147,25 @@ public final class FuseCommand extends GatewayCommand {
                 FuseMount.leaveSession();
             }
             ready("mounted on " + mountPoint + (fuse.isReadOnly() ? " (read-only)" : ""), fuse::close);
+            if (isJob()) {
+                Thread.ofPlatform().daemon().name("nokv-job").start(FuseCommand::exitAtEndOfInput);
+            }
             fuse.awaitUnmount();
         }
+    }
+
+    private static boolean isJob() {
+        return System.getenv(JOB) != null;
+    }
+
+    @SuppressWarnings("SystemExitOutsideMain") // The shutdown hook unmounts, with a time limit.
+    private static void exitAtEndOfInput() {
+        try {
+            System.in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException _) {
+            // The launcher is gone.
+        }
+        System.exit(ExitCode.OK);
     }
 
     private FuseMount mount(Backend backend, MountContents contents) throws IOException {

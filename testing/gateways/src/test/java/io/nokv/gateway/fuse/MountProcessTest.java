@@ -3,8 +3,10 @@ package io.nokv.gateway.fuse;
 import static io.nokv.gateway.fuse.MountedNamespace.MOUNT;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
@@ -105,6 +107,36 @@ class MountProcessTest {
             Linux.call("umount2", mounted.toString(), 2);
         }
         assertArrayEquals(new String[0], mounted.toFile().list());
+    }
+
+    @Test
+    void theMountOfAJobOutlivesItsProgramAtSigterm() throws Exception {
+        Path mounted = Files.createDirectory(scratch.resolve("job"));
+        Path trainer = Files.writeString(scratch.resolve("trainer"), """
+                trap 'saves=$((saves + 1))' TERM
+                echo started
+                until [ -n "$saves" ]; do read -rt 0.1; done
+                read -rt 2
+                mkdir -p job/checkpoints && printf "%${saves}s" >"job/checkpoints/$1" && exit 7
+                """);
+        // The first signal reaches all processes of the job, and the second only the command.
+        for (String target : List.of("-", "")) {
+            Process job = start(new ProcessBuilder("setsid", "bash", "installed/bin/nokv", "fuse", "job", "--addr",
+                    server.grpcAddress(), "--run", "bash", trainer.toString(), "last" + target)
+                    .directory(scratch.toFile()));
+            try {
+                assertTrue(job.inputReader().lines().anyMatch("started"::equals));
+                Linux.call("kill", Long.parseLong(target + job.pid()), 15);
+                assertEquals(7, job.waitFor());
+            } finally {
+                job.descendants().forEach(ProcessHandle::destroyForcibly);
+                job.destroyForcibly();
+            }
+            assertFalse(FuseMount.isMountedOn(mounted));
+            assertArrayEquals(new String[0], mounted.toFile().list());
+            assertEquals(1, client.stat(MOUNT, EntryPath.of("/checkpoints/last" + target), 0).entry().attributes().size(),
+                    "the number of signals");
+        }
     }
 
     @Test

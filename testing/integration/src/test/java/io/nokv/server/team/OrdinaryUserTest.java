@@ -66,7 +66,6 @@ final class OrdinaryUserTest {
             String job = Files.readString(SourceTree.resolve("docs/guides/fuse.md"))
                     .replaceFirst("(?s).*?(#!/bin/bash\n#SBATCH.*?)```.*", "$1");
             ada.export("NOKV_URL", "nokv://127.0.0.1:8090/default");
-            ada.export("SLURM_JOB_ID", "7");
             ada.run("mkdir own/vision; echo 'import sys; open(sys.argv[1] + \"/model\", \"w\").write(\"7\")' > train.py");
             ada.run("srun() { \"$@\"; }\n" + job);
             assertEquals("7", ada.run("cat own/vision/model"));
