@@ -110,8 +110,12 @@ public final class NodeHealth implements AutoCloseable {
         if (problem != null) {
             return problem;
         }
-        if (now == null || !isServed(now, NodeRegions.FIRST, regions.rootLeader())) {
-            return "the cluster has no leader";
+        long coordinator = now == null ? 0 : regions.rootLeader();
+        if (now == null || coordinator == 0) {
+            return "this node knows no leader";
+        }
+        if (!isServed(now, NodeRegions.FIRST, coordinator)) {
+            return "the leader, node " + coordinator + ", does not serve this node";
         }
         if (!isNamespaceOpen.getAsBoolean()) {
             return "the namespace is not open yet";

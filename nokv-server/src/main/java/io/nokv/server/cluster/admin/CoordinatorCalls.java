@@ -58,7 +58,7 @@ final class CoordinatorCalls {
         while (true) {
             Coordinator coordinator = host.control().node().coordinator();
             String leader = coordinator != null || isForwarded ? null : host.regions().rootLeaderAddress();
-            String why = "the cluster has no leader";
+            String why = "this node knows no leader";
             try {
                 if (coordinator != null) {
                     return local.run(coordinator, again);

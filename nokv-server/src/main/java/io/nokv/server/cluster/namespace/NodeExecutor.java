@@ -84,7 +84,7 @@ public final class NodeExecutor implements Supplier<NamespaceExecutor>, AutoClos
                 if (patience.isOver()) {
                     throw NamespaceException.of(patience.failure(isOpening
                             ? "this node is still opening the database, which takes longer after a restore; its log shows the progress"
-                            : "the cluster has no leader"));
+                            : "this node has not obtained a timestamp from the cluster yet"));
                 }
             }
         }

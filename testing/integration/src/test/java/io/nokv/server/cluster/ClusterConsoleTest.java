@@ -96,7 +96,7 @@ class ClusterConsoleTest {
             assertFalse(json(last, "overview").get("problem").asText().isEmpty());
             // Until its election timeout, the node reports the last leader as unreachable.
             Await.until("the node to give up its leader",
-                    () -> json(last, "overview").get("problem").asText().equals("the cluster has no leader"));
+                    () -> json(last, "overview").get("problem").asText().equals("this node knows no leader"));
             assertEquals(401, ask(last, null, "overview").statusCode());
             assertEquals(401, ask(last, null, "/debug/vars?names=true").statusCode());
         }
