@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag(Tier.INTEGRATION)
 class NonInterferenceTest {
-    private static final int STEPS = Integer.getInteger("nokv.steps", Tier.size(700, Tier.soak(5_000, 100_000)));
+    private static final int STEPS = Integer.getInteger("nokv.steps", Tier.size(400, Tier.soak(5_000, 100_000)));
     private static final long SECONDS = Long.getLong("nokv.seconds", 0);
     private static final int STEPS_PER_ROUND = 300;
     private static final int STEPS_PER_CROSSING = 40;

@@ -74,6 +74,7 @@ class PythonClientTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void theInstalledPackagePassesItsTests() throws Exception {
         requireModules("grpc google.protobuf fsspec pandas pip setuptools wheel");
         runTests(PYTHON, PACKAGE, schema());

@@ -109,6 +109,7 @@ final class AirflowGuideTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void aDagWaitsForAFileAndTakesASnapshot() throws IOException {
         ChildProcess run = start(lines(3).getFirst().replace(" &", ""));
         Await.until("the sensor has missed the file", () -> {

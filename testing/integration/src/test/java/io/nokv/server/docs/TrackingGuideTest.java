@@ -35,6 +35,7 @@ final class TrackingGuideTest {
     @ParameterizedTest
     @MethodSource("editions")
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    @Tag(Tier.SLOW)
     void aBranchIsMergedAndAJobTrainsOnIt(Edition edition, @TempDir Path directory) throws Exception {
         Programs.require("git", "git", "--version");
         try (TestBed bed = new TestBed(directory, ClassArchive.nokv())) {

@@ -89,6 +89,7 @@ class HelmLifeCycleTest {
 
     /** No store runs, and DNS has no name. */
     @Test
+    @Tag(Tier.SLOW)
     void anUnreachableClusterIsNeverScaledDown() throws Exception {
         Programs.require("OpenSSL", "openssl", "version");
         Programs.require("curl", "curl", "--version");

@@ -126,6 +126,7 @@ class FollowStormTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag(Tier.SLOW)
     void aLocalTreeWithRenamesAndAQueueOverflow(boolean isCluster) {
         if (isCluster) {
             Tier.requireAll();

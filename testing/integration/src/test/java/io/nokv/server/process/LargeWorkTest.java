@@ -84,6 +84,7 @@ class LargeWorkTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void aClusterSurvives() {
         check(3);
     }

@@ -54,6 +54,7 @@ class PausedStoresTest {
     private int directories;
 
     @Test
+    @Tag(Tier.SLOW)
     void callsOutlastShortPauses() throws Exception {
         try (NodeProcesses cluster = start(3)) {
             awaitMount(cluster);

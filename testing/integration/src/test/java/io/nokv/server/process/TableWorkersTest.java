@@ -82,6 +82,7 @@ class TableWorkersTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void inACluster() {
         check(random -> {
             StormCluster cluster = new StormCluster(directory, null);
@@ -104,7 +105,6 @@ class TableWorkersTest {
     }
 
     @Test
-    @Tag(Tier.SLOW)
     void onASingleServer() {
         check(random -> onOneServer(random));
     }

@@ -55,6 +55,7 @@ final class PlainClusterUpgradeTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void theFirstUpgradedNodeConvertsTheDatabase() throws Exception {
         Jvm previous = UpgradedServers.previous();
         try (HeldPorts ports = new HeldPorts(NODES); servers) {

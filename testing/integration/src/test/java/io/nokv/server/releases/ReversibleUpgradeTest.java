@@ -90,6 +90,7 @@ final class ReversibleUpgradeTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag(Tier.SLOW)
     void aPostgresStore(boolean active) throws Exception {
         if (!active) {
             Tier.requireAll();

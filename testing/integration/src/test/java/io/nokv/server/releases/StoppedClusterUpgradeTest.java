@@ -120,6 +120,7 @@ final class StoppedClusterUpgradeTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void aPartitionedNodeIsDeclaredLostAndRejectedWhenItReturns() throws Exception {
         assertContains("which has format 8; " + BOTH_WAYS, cluster("upgrade", "--check").expect(1).err());
         ChildProcess partitioned = servers.get(2);
@@ -153,6 +154,7 @@ final class StoppedClusterUpgradeTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void anEarlierMajorityThatReturnsExchangesNothingWithTheMigratedNode() throws Exception {
         servers.kill();
         servers.replace(0, current);
@@ -177,6 +179,7 @@ final class StoppedClusterUpgradeTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void aNodeWithAFullDiskDoesNotBlockTheMigration() throws Exception {
         servers.get(2).terminate();
         Path saved = Files.move(servers.data(2), directory.resolve("saved"));

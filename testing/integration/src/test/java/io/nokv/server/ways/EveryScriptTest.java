@@ -53,7 +53,7 @@ class EveryScriptTest {
     /** In this script a number stands for a directory of each of two mounts. A cluster gives them different numbers, so such queries are left out. */
     private static final String SAME_NUMBERS = "mounts.iq";
     private static final Pattern SHARED_NUMBER = Pattern.compile("\\b(33554432|50331648)\\b");
-    private static final List<String> SHORT_FORM = List.of("changes.iq", "files.iq");
+    private static final List<String> SHORT_FORM = List.of("files.iq");
     static final String MOUNT = "m";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -85,6 +85,7 @@ class SpecificationsTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void findsAStaleAnswerWithoutTheWaitOfANewLeader() throws Exception {
         findsWhatTheConfigurationSays("DirectoryLeases-no-grace.cfg");
     }
