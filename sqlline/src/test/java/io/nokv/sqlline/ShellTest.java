@@ -168,8 +168,9 @@ class ShellTest {
     @Test
     void csvHasNullsAndBytesAsCopyReadsThem() {
         String query = "SELECT NULL::text AS a, '' AS b, 'null' AS c, '\\x00ff'::bytea AS d, NULL::bytea AS e, ARRAY['x y', NULL] AS f";
-        assertEquals(Shell.OK, shell(List.of(query, "!set csvDelimiter ;", query, "!set nullValue none", query), null, "",
-                Map.of("outputFormat", "csv", "showHeader", "false")));
+        assertEquals(Shell.OK,
+                shell(List.of(query, "!set csvDelimiter ;", query, "!set nullValue none", query), null, "",
+                        Map.of("outputFormat", "csv", "showHeader", "false")));
         assertEquals("""
                 ,"","null","\\x00ff",,"{""x y"",NULL}"
                 ;"";"null";"\\x00ff";;"{""x y"",NULL}"

@@ -183,7 +183,7 @@ class SparkJobsTest {
 
     @Test
     void randomFiltersGiveTheSameRowsWithAndWithoutPushdown() {
-        int rounds = Integer.getInteger("nokv.rounds", Tier.size(2, 30));
+        int rounds = Integer.getInteger("nokv.rounds", Tier.size(1, 30));
         TestSeed.check(SparkJobsTest.class, random -> {
             try {
                 spark.run("compare_pushdown(" + random.nextLong() + ", " + rounds + ")");

@@ -23,7 +23,8 @@ public record BoundLabel(String label, long directory, long version) {
 
     /** Returns the expression that computes the version. */
     public String sql() {
-        return "snapshot_version(" + Identifiers.literal(label) + ", " + directory + (version == 0 ? "" : ", " + version)
+        return "snapshot_version(" + Identifiers.literal(label) + ", " + directory
+                + (version == 0 ? "" : ", " + version)
                 + ")";
     }
 

@@ -31,7 +31,7 @@ public final class VersionFunctions {
     public static final String VERSION = "nokv_version";
     /** Makes the period of a snapshot scan from a version. */
     public static final String AS_PERIOD = "nokv_version_period";
-    
+
     /** Converts a duration to seconds. */
     public static final String SECONDS = "nokv_seconds";
     private static final long HOURS_PER_YEAR = 8_766;

@@ -95,7 +95,8 @@ record SharedSequences(SessionContext context, DefinitionRun run) {
         if (!change.cascades()) {
             throw SqlState.DEPENDENT_OBJECTS
                     .failure("cannot drop sequence " + lost.getFirst() + ", because " + dependent + " depends on it")
-                    .withHint("use CASCADE to drop the default too, or keep the sequence with ALTER SEQUENCE ... OWNED BY");
+                    .withHint(
+                            "use CASCADE to drop the default too, or keep the sequence with ALTER SEQUENCE ... OWNED BY");
         }
         context.state().notice("drop cascades to " + dependent);
         return new TableDefinition.Field(field.id(), field.label(), null, field.missing(), field.identity(),

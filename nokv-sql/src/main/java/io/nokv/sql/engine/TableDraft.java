@@ -227,7 +227,8 @@ final class TableDraft {
         if (own != null && original.identity() != Identity.NONE && like.withIdentity()) {
             field.identity = original.identity();
             addSequence(field, own.restartedAt(own.start()));
-        } else if (like.withDefaults() && (original.identity() == Identity.NONE || (temporary && model.isTemporary()))) {
+        } else if (like.withDefaults()
+                && (original.identity() == Identity.NONE || (temporary && model.isTemporary()))) {
             SequenceDefinition copy = plans.columnRules().unsharedSequence(plans, model, column, temporary);
             if (copy != null) {
                 addSequence(field, copy);
@@ -336,7 +337,8 @@ final class TableDraft {
             return;
         }
         if (!temporary) {
-            StatementRelations.requireSelfContained(expression, "a DEFAULT expression", StoredText::drawsStoredSequence);
+            StatementRelations.requireSelfContained(expression, "a DEFAULT expression",
+                    StoredText::drawsStoredSequence);
             expression = StoredText.ofExpression(expression).withSequences(UnaryOperator.identity());
         }
         Dialect dialect = plans.recordedDialect(given, expression);

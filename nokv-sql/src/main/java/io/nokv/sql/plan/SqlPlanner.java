@@ -360,7 +360,8 @@ public final class SqlPlanner {
             TableDefinition.Field field = table.fields().get(column);
             Dialect dialect = relations.plannedDialect(field.dialect(),
                     Objects.requireNonNullElse(field.initial(), ""));
-            if ((field.dialect() == null && (field.sequence() != null || StoredText.sequenceOf(field.initial()) != null))
+            if ((field.dialect() == null
+                    && (field.sequence() != null || StoredText.sequenceOf(field.initial()) != null))
                     || dialect == Dialect.exact(SqlPlanner.this.grammar.types())) {
                 return null;
             }

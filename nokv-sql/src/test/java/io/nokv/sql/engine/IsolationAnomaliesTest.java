@@ -74,7 +74,8 @@ final class IsolationAnomaliesTest extends DefinitionFixture {
 
     @Test
     void moreReadsThanTheLimitAreStillValidated() {
-        execute("CREATE TABLE t (k int PRIMARY KEY, n int)", "INSERT INTO t SELECT g, 0 FROM generate_series(1, 40000) g",
+        execute("CREATE TABLE t (k int PRIMARY KEY, n int)",
+                "INSERT INTO t SELECT g, 0 FROM generate_series(1, 40000) g",
                 "BEGIN ISOLATION LEVEL SERIALIZABLE");
         check("20000", "SELECT count(*) FROM t WHERE k = ANY (ARRAY(SELECT generate_series(1, 40000, 2)))");
         execute("INSERT INTO t VALUES (0, 0)");

@@ -29,7 +29,8 @@ final class SharedSequencesTest extends DefinitionFixture {
     void aDefaultFollowsItsSequence() {
         execute("CREATE SEQUENCE ids START 7",
                 "CREATE TABLE t (k int, a bigint DEFAULT nextval('ids'), b text DEFAULT 'n' || nextval('ids'::regclass))",
-                "CREATE TEMP SEQUENCE ids", "INSERT INTO t (k) VALUES (1)", "ALTER SEQUENCE public.ids RENAME TO numbers",
+                "CREATE TEMP SEQUENCE ids", "INSERT INTO t (k) VALUES (1)",
+                "ALTER SEQUENCE public.ids RENAME TO numbers",
                 "INSERT INTO t (k) VALUES (2)");
         check("1|7|n8 2|9|n10", "TABLE t");
         fails("2BP01", "DROP SEQUENCE numbers");

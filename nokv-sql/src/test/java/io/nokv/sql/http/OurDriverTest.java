@@ -553,7 +553,8 @@ class OurDriverTest {
 
     @Test
     void theUsualPropertiesOfPgJdbcApply() throws SQLException {
-        String url = "jdbc:nokv://127.0.0.1:" + proxy.port() + "/main?socketTimeout=30&connectTimeout=5&tcpKeepAlive=true"
+        String url = "jdbc:nokv://127.0.0.1:" + proxy.port()
+                + "/main?socketTimeout=30&connectTimeout=5&tcpKeepAlive=true"
                 + "&reWriteBatchedInserts=true&defaultRowFetchSize=7&ApplicationName=it's&currentSchema=nokv";
         try (Connection connection = DriverManager.getConnection(url);
                 Statement statement = connection.createStatement()) {

@@ -134,7 +134,8 @@ class MountProcessTest {
             }
             assertFalse(FuseMount.isMountedOn(mounted));
             assertArrayEquals(new String[0], mounted.toFile().list());
-            assertEquals(1, client.stat(MOUNT, EntryPath.of("/checkpoints/last" + target), 0).entry().attributes().size(),
+            assertEquals(1,
+                    client.stat(MOUNT, EntryPath.of("/checkpoints/last" + target), 0).entry().attributes().size(),
                     "the number of signals");
         }
     }

@@ -31,7 +31,8 @@ final class SerialHistory {
             """;
     /** In a template, each letter after a $ stands for a random number. */
     private static final List<String> QUERIES = List.of("SELECT n FROM items WHERE id = $i",
-            "SELECT count(*) FROM items", "SELECT sum(n) FROM items", "SELECT id FROM items WHERE kind = $d ORDER BY id",
+            "SELECT count(*) FROM items", "SELECT sum(n) FROM items",
+            "SELECT id FROM items WHERE kind = $d ORDER BY id",
             "SELECT id, n FROM items WHERE id > $i ORDER BY id LIMIT 2", "SELECT max(id) FROM items",
             "SELECT size FROM files WHERE path = '/w/d$d/s$s/f$f'",
             "SELECT count(*), sum(size) FROM files WHERE path LIKE '/w/d$d/%'",
@@ -42,7 +43,8 @@ final class SerialHistory {
     private static final List<String> CHANGES = List.of("UPDATE items SET n = $v WHERE id = $i",
             "UPDATE items SET kind = $d WHERE id = $i", "DELETE FROM items WHERE id = $i",
             "INSERT INTO items VALUES ($i, $d, $v) ON CONFLICT DO NOTHING",
-            "UPDATE files SET size = $v WHERE path = '/w/d$d/s$s/f$f'", "DELETE FROM files WHERE path = '/w/d$d/s$s/f$f'",
+            "UPDATE files SET size = $v WHERE path = '/w/d$d/s$s/f$f'",
+            "DELETE FROM files WHERE path = '/w/d$d/s$s/f$f'",
             "INSERT INTO nokv.files (path, size) VALUES ('/w/d$d/s$s/f$f', $v) ON CONFLICT DO NOTHING",
             "UPDATE files SET path = '/w/d$d/s$s' WHERE path = '/w/d$d/s$s'",
             "UPDATE files SET xattrs = '{\"user.k\": \"$s\"}' WHERE path = '/w/d$d/s$s/f$f'");
