@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Test;
 class AccessControlTest {
     /** What concerns no mount. */
     private static final Set<String> ABOUT_NO_MOUNT = Set.of("readVersion", "safePoint", "mounts", "users", "begin",
-            "readUnsynced",
+            "readUnsynced", "makeSerializable", "unrecorded",
             "view", "isReadOnly", "close", "version", "mark", "rollbackTo", "commit",
             "withoutTrash", "noteFailure", "hasRegions", "storedViews", "drafts", "sources", "retention", "contents",
             "columnIndexes", "prepare",

@@ -1,5 +1,7 @@
 package io.nokv.sql.engine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableWriter;
@@ -68,8 +70,8 @@ record SharedSequences(SessionContext context, DefinitionRun run) {
             return;
         }
         for (StoredTable stored : run.txn().tables(mount()).forConstraints().list()) {
-            TableDefinition table = DefinitionCodec.decode(mount(), stored);
-            if (!Collections.disjoint(drawnBy(table), gone)) {
+            TableDefinition table = mayName(stored, gone) ? DefinitionCodec.decode(mount(), stored) : null;
+            if (table != null && !Collections.disjoint(drawnBy(table), gone)) {
                 List<TableDefinition.Field> fields = table.fields().stream()
                         .map(field -> follow(table, field, gone, change)).toList();
                 run.lock(stored);
@@ -77,6 +79,12 @@ record SharedSequences(SessionContext context, DefinitionRun run) {
                         .alter(DefinitionCodec.replace(stored, table.with(table.columns(), fields, table.checks())));
             }
         }
+    }
+
+    /** Searches the encoded definition, because parsing the defaults of all tables would slow down each DROP TABLE. A default doubles the quotes in a name. */
+    private static boolean mayName(StoredTable table, Set<String> sequences) {
+        String text = new String(table.definition(), UTF_8);
+        return sequences.stream().anyMatch(name -> text.contains(name.split("['\"]", -1)[0]));
     }
 
     private TableDefinition.Field follow(TableDefinition table, TableDefinition.Field field, Set<String> gone,

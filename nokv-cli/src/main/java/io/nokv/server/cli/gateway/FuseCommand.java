@@ -64,7 +64,7 @@ public final class FuseCommand extends GatewayCommand {
     @Option(names = "--background", description = "Returns when the file system is usable, and leaves its process running. Fails with the cause if nothing was mounted.")
     private boolean background;
 
-    @Option(names = "--run", arity = "1..*", paramLabel = "PROGRAM", description = "Runs a program with all following arguments, and unmounts when it has ended. "
+    @Option(names = "--run", arity = "1..*", paramLabel = "COMMAND", description = "Runs a program with all following arguments, and unmounts when it has ended. "
             + "No signal ends the mount earlier. The exit code is the program's.")
     private List<String> program = List.of();
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.nokv.base.port.Promise;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.fsmeta.runtime.InstalledPostgres;
 import io.nokv.sim.Seeds;
 import io.nokv.sim.world.World;
 import io.nokv.testing.Tier;
@@ -45,6 +46,10 @@ class SerializableTest {
     @EnumSource(names = {"KV", "POSTGRES"})
     @Tag(Tier.SYSTEM_CASES)
     void onOneServer(TestStore store) {
+        if (store == TestStore.POSTGRES) {
+            // Inside a seed's run, the skip of this case would count as a failure.
+            var _ = InstalledPostgres.shared();
+        }
         withSeeds("onOneServer",
                 seed -> assertEquals(Optional.empty(), interleave(store, new Random(seed), "SERIALIZABLE", 100)));
     }
