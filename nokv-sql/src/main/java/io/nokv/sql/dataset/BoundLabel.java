@@ -7,7 +7,6 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Casts;
-import io.nokv.sql.pgcatalog.Identifiers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,13 +18,6 @@ import org.jspecify.annotations.Nullable;
 public record BoundLabel(String label, long directory, long version) {
     static BoundLabel of(SnapshotInfo snapshot) {
         return new BoundLabel(snapshot.label(), snapshot.rootInode(), snapshot.isFixed() ? snapshot.readVersion() : 0);
-    }
-
-    /** Returns the expression that computes the version. */
-    public String sql() {
-        return "snapshot_version(" + Identifiers.literal(label) + ", " + directory
-                + (version == 0 ? "" : ", " + version)
-                + ")";
     }
 
     /** Returns the version. Fails with NSSNF if the snapshot is retired, or the user may not use it. */

@@ -11,6 +11,7 @@ import io.nokv.sql.parse.ColumnResolver;
 import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.syntax.StoredText;
 import io.nokv.sql.parse.syntax.ViewBinder;
+import io.nokv.sql.pgcatalog.Identifiers;
 import io.nokv.sql.relation.StatementRelations;
 import io.nokv.sql.type.Dialect;
 import java.util.ArrayDeque;
@@ -78,7 +79,10 @@ record ViewDefiner(SessionContext context, SessionPlans plans) {
                 _ -> 0, _ -> {});
         return StoredText.ofQuery(query).withVersions(text -> {
             BoundLabel label = names.bind(text);
-            return label == null ? null : label.sql();
+            return label == null
+                    ? null
+                    : "snapshot_version(" + Identifiers.literal(label.label()) + ", " + label.directory()
+                            + (label.version() == 0 ? "" : ", " + label.version()) + ")";
         });
     }
 

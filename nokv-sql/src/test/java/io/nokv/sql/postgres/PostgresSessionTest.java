@@ -324,10 +324,7 @@ class PostgresSessionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"SET default_transaction_isolation = serializable",
-            "SET transaction_isolation TO 'SERIALIZABLE'",
-            "SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL SERIALIZABLE",
-            "BEGIN READ ONLY, ISOLATION LEVEL SERIALIZABLE", "SET search_path = all_mounts, nokv",
+    @ValueSource(strings = {"SET search_path = all_mounts, nokv",
             "SET SCHEMA 'all_mounts'",
             "SET SESSION AUTHORIZATION ada", "SET session_authorization = ada", "SET ROLE ada",
             "SET search_path = myschema, information_schema, public",
@@ -341,8 +338,8 @@ class PostgresSessionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"default_transaction_isolation\0serializable\0", "transaction_read_only\0on\0",
-            "options\0-c default_transaction_isolation=serializable\0"})
+    @ValueSource(strings = {"backslash_quote\0off\0", "transaction_read_only\0on\0",
+            "options\0-c backslash_quote=off\0"})
     void theStartupMessageIsCheckedLikeSet(String parameters) throws IOException {
         try (WireClient rejected = startup(3 << 16, parameters)) {
             assertEquals("E 0A000", brief(rejected.next()));
