@@ -73,6 +73,9 @@ final class ReleasedScriptsTest {
                     Script.Part part = parts.get(i);
                     if (part.isStatement()) {
                         differences.compare(file, part.sql(), part.answer(), execute(session, part.text(), i + 1L));
+                        if (beginsOnlyToday(part)) {
+                            execute(session, "ROLLBACK", parts.size() + i + 1L);
+                        }
                     }
                 }
             }
@@ -95,9 +98,17 @@ final class ReleasedScriptsTest {
             for (Script.Part part : Script.parse(release.source(DRIVER_SCRIPT)).statements()) {
                 differences.compare(DRIVER_SCRIPT, part.sql(), Answers.withoutSizes(part.answer()),
                         Answers.withoutSizes(answers.of(part.sql())));
+                if (beginsOnlyToday(part)) {
+                    answers.of("ROLLBACK");
+                }
             }
         }
         differences.assertExact();
+    }
+
+    /** Returns whether the release has rejected a transaction's level, so that the rest of the script expects no transaction. */
+    private static boolean beginsOnlyToday(Script.Part part) {
+        return part.sql().contains("ISOLATION LEVEL SERIALIZABLE");
     }
 
     /** Returns the result of a statement in the notation of the scripts. */
