@@ -47,6 +47,7 @@ class FourClientsTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void everyClientReadsWhatTheOthersWrote() throws Exception {
         FuseClient.assumeMountable();
         try (Minio minio = Minio.start(directory);

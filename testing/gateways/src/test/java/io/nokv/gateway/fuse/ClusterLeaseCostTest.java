@@ -52,11 +52,13 @@ class ClusterLeaseCostTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void ordinaryPrograms() throws Exception {
         budgets.checkOrdinaryPrograms(true);
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void aSecondListingIsServedFromLeasesUntilAStatementChangesAFile() throws Exception {
         QuietDirectories.await(client);
         try (TestMount _ = budgets.mount(true);

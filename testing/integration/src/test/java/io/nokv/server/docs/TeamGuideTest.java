@@ -50,6 +50,7 @@ final class TeamGuideTest {
 
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    @Tag(Tier.SLOW)
     void aProjectServesATeamGrowsAndIsRestored(@TempDir Path directory) throws Exception {
         Programs.require("Python's libraries", "/usr/bin/python3", "-c", "import grpc, google.protobuf, fsspec");
         Programs.require("fuse3", "fusermount3", "-V");

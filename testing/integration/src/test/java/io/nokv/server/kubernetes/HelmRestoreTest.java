@@ -93,6 +93,7 @@ class HelmRestoreTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void aServerLosesItsVolumeAndRecoversEveryFile() throws Exception {
         loseAllVolumesAndRecover();
     }

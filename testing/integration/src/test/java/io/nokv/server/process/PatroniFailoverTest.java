@@ -163,6 +163,7 @@ class PatroniFailoverTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void noAcknowledgedChangeIsLost() throws Exception {
         PatroniCluster patroni = new PatroniCluster(directory);
         opened.register(patroni);

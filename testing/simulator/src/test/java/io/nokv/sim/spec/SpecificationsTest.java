@@ -69,6 +69,7 @@ class SpecificationsTest {
 
     @ParameterizedTest
     @MethodSource("shortest")
+    @Tag(Tier.SLOW)
     void findsWhatTheConfigurationSays(String configuration) throws Exception {
         Path file = SPEC.resolve(configuration);
         requireResult(file, Files.readAllLines(file).getFirst());
