@@ -47,7 +47,7 @@ final class Installation {
             copy(Path.of(javaHome), directory.resolve("jdk"));
             script = script.replace("'" + javaHome + "/", "'" + ROOT + "/jdk/");
         }
-        Files.writeString(bin.resolve("nokv"), script.replace("#!/bin/sh\n", backgroundSupport()));
+        Files.writeString(bin.resolve("nokv"), script.replace("#!/bin/sh\n", mountSupport()));
         Files.writeString(bin.resolve("java"), script.replace(" '" + nokv.main() + "'", ""));
         copy(SourceTree.resolve("clients/python/src"), directory.resolve("python"));
         Path metadata = Files.createDirectories(directory.resolve("python/nokv-0.dist-info"));
@@ -60,12 +60,15 @@ final class Installation {
         ChildProcess.run(new ProcessBuilder("chmod", "-R", "a+rx", directory.toString()));
     }
 
-    /** Returns the start of a script that handles {@code fuse --background} with the function of the real launcher. */
-    private static String backgroundSupport() throws IOException {
+    /** Returns the start of a script that handles {@code fuse --run} and {@code fuse --background} with the functions of the real launcher. */
+    private static String mountSupport() throws IOException {
         String launcher = Files.readString(SourceTree.resolve("nokv"));
-        int start = launcher.indexOf("mount_in_background() {");
-        return "#!/bin/bash\nlauncher=$0\n" + launcher.substring(start, launcher.indexOf("\n}\n", start))
-                + "\n}\nmount_in_background \"$@\"\n";
+        StringBuilder script = new StringBuilder("#!/bin/bash\nlauncher=$0\n");
+        for (String function : List.of("die", "close_descriptors_except", "run_with_mount", "mount_in_background")) {
+            int start = launcher.indexOf("\n" + function + "() {");
+            script.append(launcher, start, launcher.indexOf("\n}\n", start)).append("\n}\n");
+        }
+        return script + "run_with_mount \"$@\"\nmount_in_background \"$@\"\n";
     }
 
     private static void copy(Path from, Path to) throws IOException, InterruptedException {
