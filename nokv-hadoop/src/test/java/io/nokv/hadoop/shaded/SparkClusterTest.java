@@ -142,6 +142,7 @@ class SparkClusterTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void jobsReadOneVersionAndWriteEachRowOnce() throws Exception {
         survivesFailures();
         discardsASpeculativeTask();
