@@ -127,7 +127,7 @@ final class FileRequests implements KernelMount.FileSystem {
 
     /** Lets an appender bypass the kernel's pages. The kernel would split a write at the end of a page, and a commit could separate the pieces. */
     private static void putOpened(ByteBuffer out, Node node, long handle, int flags) {
-        boolean isDirect = (flags & (O_ACCMODE | O_APPEND)) == (O_WRONLY | O_APPEND);
+        boolean isDirect = (flags & O_APPEND) != 0 && (flags & O_ACCMODE) != 0;
         node.file().handle(handle).isDirect = isDirect;
         out.putLong(handle).putInt(Protocol.OPEN_KEEP_CACHE | (isDirect ? Protocol.OPEN_DIRECT_IO : 0)).putInt(0);
     }

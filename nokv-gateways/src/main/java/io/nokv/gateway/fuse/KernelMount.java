@@ -56,7 +56,7 @@ final class KernelMount implements AutoCloseable {
     static final int WANTED = Protocol.ASYNC_READ | Protocol.EXPORT_SUPPORT | Protocol.BIG_WRITES
             | Protocol.ASYNC_DIO | Protocol.PARALLEL_DIROPS
             | Protocol.MAX_PAGES | Protocol.CACHE_SYMLINKS | Protocol.HANDLE_KILLPRIV_V2
-            | Protocol.SETXATTR_EXT | Protocol.POSIX_ACL | Protocol.DONT_MASK;
+            | Protocol.SETXATTR_EXT | Protocol.POSIX_ACL | Protocol.DONT_MASK | Protocol.INIT_EXT;
     private static final int LOCKS = Protocol.POSIX_LOCKS | Protocol.FLOCK_LOCKS;
 
     private final FuseDevice mounted;
@@ -270,12 +270,13 @@ final class KernelMount implements AutoCloseable {
         }
         int agreed = features & offered & (WANTED | (isReadOnly ? 0 : LOCKS) | files.listingFlags());
         features = agreed;
+        int extended = has(Protocol.INIT_EXT) ? request.nextInt() & Protocol.DIRECT_IO_ALLOW_MMAP : 0;
         canExpireNames = minor >= Protocol.EXPIRE_ONLY_MINOR;
         ByteBuffer out = request.answer();
         out.putInt(Protocol.MAJOR).putInt(Protocol.MINOR).putInt(readAhead).putInt(agreed);
         out.putShort((short) files.threads()).putShort((short) files.threads()).putInt(MOST_PAGES * PAGE_BYTES)
                 .putInt(1);
-        out.putShort((short) MOST_PAGES).putShort((short) 0).put(new byte[32]);
+        out.putShort((short) MOST_PAGES).putShort((short) 0).putInt(extended).put(new byte[28]);
     }
 
     /** Returns whether INIT has agreed on a flag. The layout of some requests depends on that. */

@@ -62,7 +62,11 @@ final class Protocol {
     static final int CACHE_SYMLINKS = 1 << 23;
     static final int HANDLE_KILLPRIV_V2 = 1 << 28;
     static final int SETXATTR_EXT = 1 << 29;
+    /** A second word of flags follows. */
+    static final int INIT_EXT = 1 << 30;
     static final int ALL_FEATURES = -1;
+    /** In the second word, from Linux 6.6. */
+    static final int DIRECT_IO_ALLOW_MMAP = 1 << 4;
 
     // Which values SETATTR has.
     static final int SET_MODE = 1;
