@@ -177,6 +177,12 @@ public final class RouteCache {
         return now != null && now.leader() != route.leader();
     }
 
+    /** Returns whether the region has had an election since {@code route}. A leader that has restarted and won it responds to probes, but has lost its calls. */
+    boolean hasLaterTerm(Route route) {
+        Route now = get(route.region().range().from());
+        return now != null && now.region().id() == route.region().id() && now.term() > route.term();
+    }
+
     /** Returns how long a call waits for the leader of {@code route} before it asks {@link #hasMoved}: longer if that leader is known to be merely slow. */
     public long checkNanos(Route route) {
         return probeOf(route).checkNanos();

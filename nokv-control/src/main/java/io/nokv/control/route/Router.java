@@ -64,7 +64,7 @@ public final class Router {
                 if (waitsWhileResponsive) {
                     patience.extendFrom(routes.answeredNanos(route));
                 }
-                if (routes.hasMoved(route) || patience.isOver()
+                if (routes.hasMoved(route) || (waitsWhileResponsive && routes.hasLaterTerm(route)) || patience.isOver()
                         || (routes.isSilent(route) && outages.isHopeless(region, patience))) {
                     answer.fail(Rpc.noAnswer(route.leader()));
                 }

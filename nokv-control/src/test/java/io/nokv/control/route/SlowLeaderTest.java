@@ -2,11 +2,18 @@ package io.nokv.control.route;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Clock;
+import io.nokv.base.port.Ports;
 import io.nokv.base.port.Promise;
 import io.nokv.base.system.ThreadScheduler;
+import io.nokv.control.rpc.Call;
+import io.nokv.control.rpc.Codec;
+import io.nokv.control.rpc.Patience;
 import io.nokv.control.rpc.Rpc;
 import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.Peer;
@@ -69,6 +76,25 @@ class SlowLeaderTest {
     void aLeaderThatRespondsGetsOneProbePerRoundAndOtherNodesGetNone() {
         pollWithManyCalls(4);
         assertEquals(List.of(2L, 2L, 2L, 2L), called);
+    }
+
+    @Test
+    void aCallIsGivenUpWhenItsLeaderHasRestartedAndLeadsAgain() {
+        Ports ports = new Ports(clock, null, scheduler, null);
+        Rpc losesCalls = new Rpc((_, _) -> scheduler.promise(), scheduler);
+        RouteCache cache = new RouteCache(new Rpc((_, _) -> {
+            nanos += Patience.CLIENT_NANOS / 4;
+            return scheduler.completed(NO_NEWS);
+        }, scheduler), clock, () -> 1, List::of);
+        cache.learn(new Route(ROUTE.region(), ROUTE.leader(), ROUTE.term() + 1));
+        Router.Endpoint<byte[], byte[]> commit = new Router(losesCalls, cache,
+                new RegionOutages(_ -> false, _ -> 0, ports), () -> 1)
+                .endpoint(new Call<>(2, "commit", Codec.BYTES, Codec.BYTES), (_, _, request) -> request);
+        Patience patience = Patience.ofClient(ports, () -> false);
+        assertEquals(FailureCode.UNKNOWN_OUTCOME,
+                assertThrows(NokvException.class, () -> commit.onceWhileResponsive(ROUTE, Bytes.EMPTY, patience))
+                        .code());
+        assertEquals(Patience.CLIENT_NANOS / 4, patience.waitedNanos(), "the simulated time of one probe");
     }
 
     @Test
