@@ -41,7 +41,7 @@ final class RepeatedNumbers {
                     && RowKey.parse(key) instanceof RowKey.Inode(long mount, long inode) && Inodes.seq(inode) != 0) {
                 byte[] directory = Keys.directory(mount, inode);
                 byte[] state = counters.get(directory);
-                // Nobody else has used a number of a new directory, or one that the stored counter has not passed.
+                // Another transaction can have used the number only if the directory existed, and its stored counter has passed the number.
                 if (!isInserted(directory) && (state == null || DirectoryState.decode(state).nextInode() > inode)) {
                     byDirectory.computeIfAbsent(directory, _ -> new ArrayList<>()).add(key);
                 }
