@@ -1137,14 +1137,20 @@ class GetBlobStatesResponse(_message.Message):
     def __init__(self, states: _Optional[_Iterable[_Union[GetBlobStatesResponse.State, str]]] = ...) -> None: ...
 
 class GetCapabilitiesRequest(_message.Message):
-    __slots__ = []
-    def __init__(self) -> None: ...
+    __slots__ = ["with_login"]
+    WITH_LOGIN_FIELD_NUMBER: _ClassVar[int]
+    with_login: bool
+    def __init__(self, with_login: bool = ...) -> None: ...
 
 class GetCapabilitiesResponse(_message.Message):
-    __slots__ = ["names"]
+    __slots__ = ["names", "superuser", "user_id"]
     NAMES_FIELD_NUMBER: _ClassVar[int]
+    SUPERUSER_FIELD_NUMBER: _ClassVar[int]
+    USER_ID_FIELD_NUMBER: _ClassVar[int]
     names: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, names: _Optional[_Iterable[str]] = ...) -> None: ...
+    superuser: bool
+    user_id: int
+    def __init__(self, names: _Optional[_Iterable[str]] = ..., user_id: _Optional[int] = ..., superuser: bool = ...) -> None: ...
 
 class GetContentRequest(_message.Message):
     __slots__ = ["inode", "length", "limit", "mount", "offset", "version"]
@@ -1359,9 +1365,10 @@ class IndexInfo(_message.Message):
     def __init__(self, mount: _Optional[str] = ..., name: _Optional[str] = ..., xattr: _Optional[bytes] = ..., ready: bool = ...) -> None: ...
 
 class InodeInfo(_message.Message):
-    __slots__ = ["atime_ns", "created_ns", "ctime_ns", "facts", "gid", "inode", "link_count", "mode", "mtime_ns", "rdev", "size", "target", "type", "uid", "version"]
+    __slots__ = ["atime_ns", "created_ns", "creator", "ctime_ns", "facts", "gid", "inode", "link_count", "mode", "mtime_ns", "rdev", "size", "target", "type", "uid", "version"]
     ATIME_NS_FIELD_NUMBER: _ClassVar[int]
     CREATED_NS_FIELD_NUMBER: _ClassVar[int]
+    CREATOR_FIELD_NUMBER: _ClassVar[int]
     CTIME_NS_FIELD_NUMBER: _ClassVar[int]
     FACTS_FIELD_NUMBER: _ClassVar[int]
     GID_FIELD_NUMBER: _ClassVar[int]
@@ -1377,6 +1384,7 @@ class InodeInfo(_message.Message):
     VERSION_FIELD_NUMBER: _ClassVar[int]
     atime_ns: int
     created_ns: int
+    creator: CreatorSpec
     ctime_ns: int
     facts: SourceFactsInfo
     gid: int
@@ -1390,7 +1398,7 @@ class InodeInfo(_message.Message):
     type: InodeType
     uid: int
     version: int
-    def __init__(self, inode: _Optional[int] = ..., type: _Optional[_Union[InodeType, str]] = ..., mode: _Optional[int] = ..., uid: _Optional[int] = ..., gid: _Optional[int] = ..., link_count: _Optional[int] = ..., size: _Optional[int] = ..., rdev: _Optional[int] = ..., atime_ns: _Optional[int] = ..., mtime_ns: _Optional[int] = ..., ctime_ns: _Optional[int] = ..., created_ns: _Optional[int] = ..., version: _Optional[int] = ..., target: _Optional[bytes] = ..., facts: _Optional[_Union[SourceFactsInfo, _Mapping]] = ...) -> None: ...
+    def __init__(self, inode: _Optional[int] = ..., type: _Optional[_Union[InodeType, str]] = ..., mode: _Optional[int] = ..., uid: _Optional[int] = ..., gid: _Optional[int] = ..., link_count: _Optional[int] = ..., size: _Optional[int] = ..., rdev: _Optional[int] = ..., atime_ns: _Optional[int] = ..., mtime_ns: _Optional[int] = ..., ctime_ns: _Optional[int] = ..., created_ns: _Optional[int] = ..., version: _Optional[int] = ..., target: _Optional[bytes] = ..., facts: _Optional[_Union[SourceFactsInfo, _Mapping]] = ..., creator: _Optional[_Union[CreatorSpec, _Mapping]] = ...) -> None: ...
 
 class InodeRange(_message.Message):
     __slots__ = ["first", "last"]
@@ -2782,18 +2790,22 @@ class ReadChangesRequest(_message.Message):
     def __init__(self, mount: _Optional[str] = ..., after_id: _Optional[int] = ..., last_id: _Optional[int] = ..., after_version: _Optional[int] = ..., last_version: _Optional[int] = ..., path_prefix: _Optional[bytes] = ..., user: _Optional[str] = ..., requires_complete: bool = ..., limit: _Optional[int] = ...) -> None: ...
 
 class ReadDirPlusResponse(_message.Message):
-    __slots__ = ["entries", "next", "packed_entries", "packed_facts", "version"]
+    __slots__ = ["creator_numbers", "creators", "entries", "next", "packed_entries", "packed_facts", "version"]
+    CREATORS_FIELD_NUMBER: _ClassVar[int]
+    CREATOR_NUMBERS_FIELD_NUMBER: _ClassVar[int]
     ENTRIES_FIELD_NUMBER: _ClassVar[int]
     NEXT_FIELD_NUMBER: _ClassVar[int]
     PACKED_ENTRIES_FIELD_NUMBER: _ClassVar[int]
     PACKED_FACTS_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
+    creator_numbers: _containers.RepeatedScalarFieldContainer[int]
+    creators: _containers.RepeatedCompositeFieldContainer[CreatorSpec]
     entries: _containers.RepeatedCompositeFieldContainer[EntryInfo]
     next: bytes
     packed_entries: bytes
     packed_facts: bytes
     version: int
-    def __init__(self, entries: _Optional[_Iterable[_Union[EntryInfo, _Mapping]]] = ..., next: _Optional[bytes] = ..., version: _Optional[int] = ..., packed_entries: _Optional[bytes] = ..., packed_facts: _Optional[bytes] = ...) -> None: ...
+    def __init__(self, entries: _Optional[_Iterable[_Union[EntryInfo, _Mapping]]] = ..., next: _Optional[bytes] = ..., version: _Optional[int] = ..., packed_entries: _Optional[bytes] = ..., packed_facts: _Optional[bytes] = ..., creators: _Optional[_Iterable[_Union[CreatorSpec, _Mapping]]] = ..., creator_numbers: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class ReadDirRequest(_message.Message):
     __slots__ = ["accepts_all_facts", "accepts_link_counts", "accepts_packed", "accepts_sources", "accepts_unconfirmed", "after", "directory", "limit", "mount", "version", "with_content"]

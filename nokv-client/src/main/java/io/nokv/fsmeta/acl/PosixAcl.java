@@ -23,6 +23,7 @@ public record PosixAcl(List<PosixAcl.Item> items) {
     private static final int HEADER_BYTES = 4;
     private static final int ITEM_BYTES = 8;
     private static final int ALL = 7;
+    private static final int READ = 4;
     private static final int OWNER_CLASS = 0700;
     private static final int GROUP_CLASS = 070;
     private static final int NO_ID = -1;
@@ -202,6 +203,21 @@ public record PosixAcl(List<PosixAcl.Item> items) {
     public boolean admitsOnlyNamed() {
         return (mode() & GROUP_CLASS) != 0
                 && items.stream().noneMatch(item -> (item.tag & (GROUP_OBJ | OTHER)) != 0 && item.permissions != 0);
+    }
+
+    /** Returns whether an entry that the mode does not show keeps a user or a group from reading. */
+    public boolean deniesReading() {
+        return !isMode() && items.stream()
+                .anyMatch(item -> (item.tag & (USER | GROUP_OBJ | GROUP)) != 0 && (item.permissions & READ) == 0);
+    }
+
+    /** Returns this ACL with further permissions for the owning group, and for the entry of one user if it has one. */
+    public PosixAcl widened(int permissions, int uid) {
+        return new PosixAcl(items.stream()
+                .map(item -> (item.tag & (GROUP_OBJ | MASK)) != 0 || (item.tag == USER && item.id == uid)
+                        ? new Item(item.tag, item.permissions | permissions, item.id)
+                        : item)
+                .toList());
     }
 
     public boolean isMode() {

@@ -10,7 +10,7 @@ package io.nokv.fsmeta.api;
  * @param version the version that last changed this inode; 0 for a change of the reading transaction itself
  * @param target the target of a symlink, else null
  * @param facts {@link SourceFacts#NONE} unless an import or a listing has stored some
- * @param creator {@link Creator#NONE} in the results of a remote client, and in those of a scan of columns
+ * @param creator {@link Creator#NONE} in the results of a scan of columns, and in those of a server before 0.10.0
  */
 public record Attributes(long inode, FileType type, int mode, int uid, int gid, long linkCount, long size, long rdev,
         long atimeNs, long mtimeNs, long ctimeNs, long createdNs, long version, byte[] target, SourceFacts facts,
@@ -42,5 +42,10 @@ public record Attributes(long inode, FileType type, int mode, int uid, int gid, 
     /** Returns whether the inode is private to another login than {@code login}, on a mount with {@link MountOption#PRIVATE_FILES}. */
     public boolean excludes(long login) {
         return creator.excludes(login, mode);
+    }
+
+    /** Returns whether this is a file that another login than {@code login} can make private, together with its earlier versions. */
+    public boolean mayBeClosedTo(long login) {
+        return type == FileType.FILE && creator.excludes(login, 0);
     }
 }

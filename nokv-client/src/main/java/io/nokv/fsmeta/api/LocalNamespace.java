@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.api;
 
 import java.util.List;
+import java.util.function.Predicate;
 
 /** The namespace beside its store: transactions held open by the caller and the scans that SQL is made of. Thread-safe. */
 public interface LocalNamespace extends Namespace {
@@ -87,4 +88,11 @@ public interface LocalNamespace extends Namespace {
 
     /** Returns whether a mount has got {@link MountOption#PRIVATE_FILES} from an upgrade. Its versions without the option then have no private entries. */
     boolean sharesHistory(String mount);
+
+    /**
+     * Returns a test for the files of an earlier version that another login than {@code login} has made private since. The test is for one thread.
+     *
+     * @param version the version whose fixed snapshots exempt their files, or 0
+     */
+    Predicate<Attributes> closedFiles(String mount, long version, long login);
 }

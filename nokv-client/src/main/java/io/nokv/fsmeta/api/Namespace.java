@@ -45,6 +45,11 @@ public interface Namespace extends AutoCloseable {
         return EnumSet.allOf(Capability.class);
     }
 
+    /** Returns the user as whom the server has authenticated the caller. */
+    default Login login() {
+        return Login.NONE;
+    }
+
     /** Returns the storage format of the database. */
     FormatStatus storageFormat();
 

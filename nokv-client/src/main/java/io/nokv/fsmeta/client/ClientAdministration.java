@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.DirectoryAttachments;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FormatStatus;
+import io.nokv.fsmeta.api.Login;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.Namespace;
@@ -39,6 +40,7 @@ import io.nokv.proto.fsmeta.v1.FinalizeUpgradeRequest;
 import io.nokv.proto.fsmeta.v1.GetAttachmentsRequest;
 import io.nokv.proto.fsmeta.v1.GetAttachmentsResponse;
 import io.nokv.proto.fsmeta.v1.GetCapabilitiesRequest;
+import io.nokv.proto.fsmeta.v1.GetCapabilitiesResponse;
 import io.nokv.proto.fsmeta.v1.GetMountRequest;
 import io.nokv.proto.fsmeta.v1.GetQuotaUsageRequest;
 import io.nokv.proto.fsmeta.v1.GetStorageFormatRequest;
@@ -74,6 +76,13 @@ public sealed interface ClientAdministration extends Namespace permits Namespace
         Set<Capability> found = EnumSet.allOf(Capability.class);
         found.removeIf(capability -> !names.contains(capability.name()));
         return found;
+    }
+
+    @Override
+    default Login login() {
+        GetCapabilitiesResponse response = connection().call(Rpc.GET_CAPABILITIES,
+                GetCapabilitiesRequest.newBuilder().setWithLogin(true).build());
+        return new Login(response.getUserId(), response.getSuperuser());
     }
 
     @Override

@@ -116,7 +116,7 @@ final class Messages {
     }
 
     private static DirPage dirPage(long directory, ReadDirPlusResponse response, long version) {
-        List<Entry> entries = PackedEntries.decode(directory, response.getPackedEntries(), response.getPackedFacts());
+        List<Entry> entries = PackedEntries.decode(directory, response);
         for (EntryInfo entry : response.getEntriesList()) {
             entries.add(WireValues.pageEntry(directory, entry));
         }

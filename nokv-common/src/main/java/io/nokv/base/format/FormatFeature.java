@@ -26,6 +26,8 @@ public enum FormatFeature {
     BOUND_LABELS(10, "a view that is bound to a snapshot"),
     /** An earlier release would drop or rename the sequence without regard to the default. */
     SHARED_SEQUENCES(10, "a default that calls nextval for a sequence that its column does not own"),
+    /** An earlier release does not know the row, and would leave it when the file is shared again. */
+    CLOSED_VERSIONS(10, "the protection of a private file's earlier versions"),
     ;
 
     private final int format;

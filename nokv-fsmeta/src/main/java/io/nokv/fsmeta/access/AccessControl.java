@@ -40,6 +40,10 @@ public final class AccessControl {
         return all.sharesHistory(mount) && !view.mount(mount).has(MountOption.PRIVATE_FILES);
     }
 
+    ClosedFiles closedFiles(long version, long login) {
+        return new ClosedFiles(all, version, login);
+    }
+
     GrantHistory grantHistory(String mount) {
         return grantHistories.latest(all, mount);
     }

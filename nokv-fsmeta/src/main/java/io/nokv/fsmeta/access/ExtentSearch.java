@@ -183,7 +183,7 @@ final class ExtentSearch {
                 ContentPage content = page.contents().get(i);
                 if (entry.attributes().isDirectory()) {
                     children.add(entry.inode());
-                } else if (content != null && !rights.isExcludedFrom(mount, entry.attributes())) {
+                } else if (content != null && !files.isPrivate(entry.attributes())) {
                     Place place = new Place(entry.inode(), files.version());
                     content.content().extents().stream().filter(extent -> files.isPublished(entry.inode(), extent))
                             .forEach(extent -> see(place, extent));

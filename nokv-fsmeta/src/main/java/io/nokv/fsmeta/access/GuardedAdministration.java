@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.DirectoryAttachments;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FormatStatus;
 import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.Login;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.NamespaceView;
@@ -18,6 +19,7 @@ import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TableRestore;
 import io.nokv.fsmeta.api.UpgradeCheck;
 import io.nokv.fsmeta.api.UsageReport;
+import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.WriteLimitSearch;
 import io.nokv.fsmeta.api.WriteLimits;
 import io.nokv.fsmeta.api.XattrIndex;
@@ -55,6 +57,12 @@ interface GuardedAdministration extends GuardedCalls {
     default Set<Capability> capabilities() {
         rights().requireUser();
         return all().capabilities();
+    }
+
+    @Override
+    default Login login() {
+        User user = rights().user();
+        return user == null ? Login.NONE : new Login(user.id(), user.administrator());
     }
 
     @Override

@@ -69,7 +69,7 @@ final class GuardedContents implements Contents {
         }
         try (NamespaceView view = all.view(version)) {
             Set<Long> directories = rights.requireRead(mount);
-            PrivateFilter privacy = rights.privateFiles(view, mount);
+            PrivateFilter privacy = rights.privateFiles(view, mount, rights.closedFilesAt(version));
             SubtreeView part = directories == null ? null : new SubtreeView(view, mount, directories, rights);
             List<Long> visible = (privacy == null ? inodes : privacy.withoutPrivate(inodes)).stream()
                     .map(inode -> part == null || part.has(inode) ? inode : Long.valueOf(0)).toList();

@@ -42,6 +42,7 @@ final class GuardedJournalView implements JournalView {
 
     private final JournalView all;
     private final Rights rights;
+    private final ClosedFiles closed;
     /** Returns the part of a mount that the user may see, or null for the whole mount. */
     private final Function<String, @Nullable SubtreeView> parts;
     private final Map<Map.Entry<String, Long>, byte[]> grantedPrefixes = new HashMap<>();
@@ -53,6 +54,7 @@ final class GuardedJournalView implements JournalView {
     GuardedJournalView(JournalView all, Rights rights, Function<String, @Nullable SubtreeView> parts) {
         this.all = all;
         this.rights = rights;
+        this.closed = rights.closedFiles();
         this.parts = parts;
     }
 
@@ -116,7 +118,7 @@ final class GuardedJournalView implements JournalView {
     }
 
     private boolean isPrivate(String mount, @Nullable State state) {
-        return state != null && rights.isExcludedFrom(mount, state.attributes());
+        return state != null && rights.isExcludedFrom(mount, state.attributes(), closed);
     }
 
     private static @Nullable State withoutContent(@Nullable State state) {

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -193,7 +194,7 @@ interface GuardedReads extends GuardedCalls {
     @Override
     default NamespaceView view(long version) {
         rights().requireUser();
-        return new GuardedView<>(all().view(version), rights());
+        return new GuardedView<>(all().view(version), rights(), rights().closedFilesAt(version));
     }
 
     @Override
@@ -246,5 +247,12 @@ interface GuardedReads extends GuardedCalls {
     default boolean sharesHistory(String mount) {
         rights().requireRead(mount);
         return all().sharesHistory(mount);
+    }
+
+    @Override
+    default Predicate<Attributes> closedFiles(String mount, long version, long login) {
+        rights().requireRead(mount);
+        rights().requireAdministrator("read as another login");
+        return all().closedFiles(mount, version, login);
     }
 }

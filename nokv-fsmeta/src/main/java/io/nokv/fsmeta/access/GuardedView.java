@@ -51,6 +51,7 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     final V all;
     final Rights rights;
     private final ViewRights kept;
+    private final ClosedFiles closed;
     /** By mount. */
     private final Map<String, SubtreeView> parts = new TreeMap<>();
     private final Map<String, LabelledContents> labelledByMount = new TreeMap<>();
@@ -62,10 +63,16 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     private String lastMount;
 
     GuardedView(V all, Rights rights) {
-        this(all, rights, new ViewRights(rights), false);
+        this(all, rights, null);
     }
 
-    private GuardedView(V all, Rights rights, ViewRights kept, boolean ofTables) {
+    /** @param closed null if the view has the latest version */
+    GuardedView(V all, Rights rights, ClosedFiles closed) {
+        this(all, rights, closed, new ViewRights(rights), false);
+    }
+
+    private GuardedView(V all, Rights rights, ClosedFiles closed, ViewRights kept, boolean ofTables) {
+        this.closed = closed;
         this.kept = kept;
         this.ofTables = ofTables;
         this.all = all;
@@ -132,7 +139,7 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
 
     @Override
     public NamespaceView withoutTrash() {
-        return new GuardedView<>(all.withoutTrash(), rights, kept, true);
+        return new GuardedView<>(all.withoutTrash(), rights, closed, kept, true);
     }
 
     @Override
@@ -491,7 +498,7 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
         if (part != null) {
             part.require(inode);
         }
-        PrivateFilter privacy = rights.privateFiles(all, mount);
+        PrivateFilter privacy = rights.privateFiles(all, mount, closed);
         if (privacy != null) {
             privacy.require(inode);
         }
@@ -511,7 +518,7 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     }
 
     private <T> Rows<T> ofOpenFiles(String mount, Rows<T> rows, ToLongFunction<T> inodeOf) {
-        PrivateFilter privacy = rights.privateFiles(all, mount);
+        PrivateFilter privacy = rights.privateFiles(all, mount, closed);
         return privacy == null ? rows : privacy.ofOpenFiles(rows, inodeOf);
     }
 

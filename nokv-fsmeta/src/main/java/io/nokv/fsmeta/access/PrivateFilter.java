@@ -23,8 +23,13 @@ import org.jspecify.annotations.Nullable;
  * The private entries of other logins at one version, which an ordinary login must not read. Safe for one thread at a time.
  *
  * @param all the view without checks
+ * @param closed null if the view has the latest version
  */
-record PrivateFilter(NamespaceView all, String mount, long login, KnownPaths paths) {
+record PrivateFilter(NamespaceView all, String mount, long login, KnownPaths paths, @Nullable ClosedFiles closed) {
+    private boolean excludes(@Nullable Attributes found) {
+        return found != null && (found.excludes(login) || (closed != null && closed.contains(mount, found)));
+    }
+
     private @Nullable Attributes stat(long inode) {
         return all.batchGetAttr(mount, List.of(inode)).getFirst();
     }
@@ -34,8 +39,7 @@ record PrivateFilter(NamespaceView all, String mount, long login, KnownPaths pat
         if (Inodes.mayBeDirectory(inode) && retainOpen(new long[]{inode}).length > 0) {
             return false;
         }
-        Attributes found = stat(inode);
-        return found != null && found.excludes(login);
+        return excludes(stat(inode));
     }
 
     /** Throws PERMISSION_DENIED if an inode is private to another login. */
@@ -78,7 +82,7 @@ record PrivateFilter(NamespaceView all, String mount, long login, KnownPaths pat
         List<Long> kept = new ArrayList<>(inodes);
         List<Attributes> found = all.batchGetAttr(mount, inodes);
         for (int i = 0; i < kept.size(); i++) {
-            if (found.get(i) != null && found.get(i).excludes(login)) {
+            if (excludes(found.get(i))) {
                 kept.set(i, 0L);
             }
         }

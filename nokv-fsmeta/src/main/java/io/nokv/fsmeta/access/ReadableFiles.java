@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.access;
 
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.Extent;
@@ -30,13 +31,17 @@ final class ReadableFiles {
     private final @Nullable SubtreeView part;
     /** Null unless only fixed snapshots keep the version. */
     private final @Nullable LabelledContents labelled;
+    /** Null at the latest version. */
+    private final @Nullable ClosedFiles closed;
 
     /** Creates the files of the latest version, or of a transaction. */
     ReadableFiles(NamespaceView view, String mount, Rights rights) {
-        this(view, mount, rights, null);
+        this(view, mount, rights, null, null);
     }
 
-    ReadableFiles(NamespaceView view, String mount, Rights rights, @Nullable LabelledContents labelled) {
+    ReadableFiles(NamespaceView view, String mount, Rights rights, @Nullable LabelledContents labelled,
+            @Nullable ClosedFiles closed) {
+        this.closed = closed;
         Set<Long> directories = rights.requireRead(mount);
         this.view = view;
         this.mount = mount;
@@ -60,7 +65,8 @@ final class ReadableFiles {
     static void at(LocalNamespace all, String mount, Rights rights, long version, Consumer<ReadableFiles> action) {
         ifReadable(() -> {
             try (NamespaceView view = version == 0 ? CallGuard.latest(all) : all.view(version)) {
-                action.accept(new ReadableFiles(view, mount, rights, LabelledContents.of(all, rights, view, mount)));
+                action.accept(new ReadableFiles(view, mount, rights, LabelledContents.of(all, rights, view, mount),
+                        rights.closedFilesAt(version)));
             }
         });
     }
@@ -78,8 +84,13 @@ final class ReadableFiles {
         return labelled == null || labelled.permits(inode, Content.ofExtents(extent.end(), List.of(extent)));
     }
 
+    /** Returns whether a file of this version is private to another login, or has been made so since. */
+    boolean isPrivate(Attributes file) {
+        return rights.isExcludedFrom(mount, file, closed);
+    }
+
     private boolean isVisible(long inode) {
-        PrivateFilter privacy = rights.privateFiles(view, mount);
+        PrivateFilter privacy = rights.privateFiles(view, mount, closed);
         return inode > 0 && (privacy == null || !privacy.excludes(inode))
                 && (part == null || part.has(inode) || view.parentsOf(mount, inode).stream().anyMatch(part::searches));
     }

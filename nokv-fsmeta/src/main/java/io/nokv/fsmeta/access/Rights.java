@@ -250,20 +250,34 @@ final class Rights {
         return privateEntries(user(), mount);
     }
 
-    /** Returns the filter for the contents of a view without access control, or null if no private file limits the user. */
-    PrivateFilter privateFiles(NamespaceView view, String mount) {
-        return privateEntries(mount) == PrivateEntries.NONE ? null : filterOf(view, mount);
+    /**
+     * Returns the filter for the contents of a view without access control, or null if no private file limits the user.
+     *
+     * @param closed null if the view has the latest version
+     */
+    PrivateFilter privateFiles(NamespaceView view, String mount, ClosedFiles closed) {
+        return privateEntries(mount) == PrivateEntries.NONE ? null : filterOf(view, mount, closed);
     }
 
     /** Works like {@link #privateFiles}, for the entries of directories. */
     PrivateFilter privateDirectories(NamespaceView view, String mount) {
-        return privateEntries(mount) == PrivateEntries.DIRECTORIES ? filterOf(view, mount) : null;
+        return privateEntries(mount) == PrivateEntries.DIRECTORIES ? filterOf(view, mount, null) : null;
     }
 
-    private PrivateFilter filterOf(NamespaceView view, String mount) {
+    private PrivateFilter filterOf(NamespaceView view, String mount, ClosedFiles closed) {
         return access.precedesPrivateFiles(view, mount)
                 ? null
-                : new PrivateFilter(view, mount, id, knownPaths(view, mount));
+                : new PrivateFilter(view, mount, id, knownPaths(view, mount), closed);
+    }
+
+    /** Returns the files that are closed to the user at a requested version, or null for the version 0, which is the latest. */
+    ClosedFiles closedFilesAt(long version) {
+        return version == 0 ? null : access.closedFiles(version, id);
+    }
+
+    /** Returns the files that are closed to the user outside snapshots. */
+    ClosedFiles closedFiles() {
+        return access.closedFiles(0, id);
     }
 
     /** Returns the paths that the user can see, for a view without access control. */
@@ -277,8 +291,9 @@ final class Rights {
     }
 
     /** Returns whether an inode with these attributes is private to another login, and the user must not read it. */
-    boolean isExcludedFrom(String mount, Attributes inode) {
-        return inode.excludes(id) && privateEntries(mount) != PrivateEntries.NONE;
+    boolean isExcludedFrom(String mount, Attributes inode, ClosedFiles closed) {
+        return privateEntries(mount) != PrivateEntries.NONE
+                && (inode.excludes(id) || (closed != null && closed.contains(mount, inode)));
     }
 
     /** Returns whether the grants and the uid let the user change the whole mount. Private entries do not count. */

@@ -22,6 +22,7 @@ import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.api.XattrPage;
 import io.nokv.fsmeta.api.XattrValues;
+import io.nokv.fsmeta.exec.change.ClosedVersions;
 import io.nokv.fsmeta.exec.read.DirectoryListing;
 import io.nokv.fsmeta.exec.read.EntryBatch;
 import io.nokv.fsmeta.exec.read.PathWalk;
@@ -32,6 +33,7 @@ import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** The reads of entries, and the watches, of a {@link NamespaceExecutor}. */
 interface ExecutorReads extends ExecutorCalls {
@@ -217,5 +219,14 @@ interface ExecutorReads extends ExecutorCalls {
     @Override
     default boolean sharesHistory(String mount) {
         return gate().call(() -> parts().mounts.sharesHistory(mount));
+    }
+
+    @Override
+    default Predicate<Attributes> closedFiles(String mount, long version, long login) {
+        ClosedVersions closed = gate().call(() -> {
+            View latest = parts().runner.latest();
+            return new ClosedVersions(latest, parts().horizons, mount, parts().mounts.number(latest, mount), version);
+        });
+        return state -> gate().call(() -> closed.excludes(login, state));
     }
 }

@@ -140,6 +140,7 @@ final class SpanCheck {
             case RowKey.PatchPart p when p.part() == 0 -> PatchRecord.decode(value);
             case RowKey.PatchPart _ -> PatchRecord.decodeEdits(value);
             case RowKey.Mark _ -> NumberRecord.decode(value, RowKind.HISTORY_MARK);
+            case RowKey.ClosedVersions _ -> NumberRecord.decode(value, RowKind.CLOSED_VERSIONS);
             case RowKey.JobLease _ -> JobLeaseRecord.decode(value);
             case RowKey.IndexBuild b -> indexes.build(b, value);
             case RowKey.IndexEntry e -> indexes.entry(e, value);

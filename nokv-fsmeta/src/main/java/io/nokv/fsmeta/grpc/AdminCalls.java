@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.DirectoryAttachments;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FormatStatus;
+import io.nokv.fsmeta.api.Login;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.Namespace;
@@ -91,8 +92,11 @@ final class AdminCalls {
     }
 
     void bindTo(Binder binder) {
-        binder.bind(Rpc.GET_CAPABILITIES, _ -> GetCapabilitiesResponse.newBuilder()
-                .addAllNames(Stream.of(Capability.values()).map(Capability::name).toList()).build());
+        binder.bind(Rpc.GET_CAPABILITIES, q -> {
+            Login login = q.getWithLogin() ? namespace.login() : Login.NONE;
+            return GetCapabilitiesResponse.newBuilder().setUserId(login.id()).setSuperuser(login.isSuperuser())
+                    .addAllNames(Stream.of(Capability.values()).map(Capability::name).toList()).build();
+        });
         binder.bind(Rpc.GET_STORAGE_FORMAT, _ -> format(namespace.storageFormat()));
         binder.bind(Rpc.FINALIZE_UPGRADE, q -> format(namespace.finalizeUpgrade(q.getKeepShared())));
         binder.bind(Rpc.CHECK_UPGRADE, this::checkUpgrade);

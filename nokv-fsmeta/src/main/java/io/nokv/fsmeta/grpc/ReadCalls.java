@@ -182,7 +182,7 @@ final class ReadCalls {
                     .withSources(q.getAcceptsSources()).withUnconfirmed(q.getAcceptsUnconfirmed())
                     .withLinkCounts(q.getAcceptsLinkCounts());
             readEntries(q, out, entry -> packed.add(entry, maxPageBytes));
-            return out.setPackedEntries(packed.finish()).setPackedFacts(packed.finishFacts()).build();
+            return packed.finish(out).build();
         }
         int[] bytes = {0};
         readEntries(q, out, entry -> {

@@ -187,6 +187,14 @@ public final class Keys {
         return start(mount, MOUNT_GROUP, RowKind.HISTORY_MARK).u64(writer).toBytes();
     }
 
+    public static byte[] closedVersions(long mount) {
+        return start(mount, MOUNT_GROUP, RowKind.CLOSED_VERSIONS).toBytes();
+    }
+
+    public static byte[] closedVersions(long mount, long inode) {
+        return start(mount, MOUNT_GROUP, RowKind.CLOSED_VERSIONS).orderedUnsigned(inode).toBytes();
+    }
+
     public static byte[] snapshotSchedule(long mount, long root) {
         return start(SYSTEM_MOUNT, mount, RowKind.SNAPSHOT_SCHEDULE).orderedUnsigned(root).toBytes();
     }

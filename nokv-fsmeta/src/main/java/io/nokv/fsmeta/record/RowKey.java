@@ -22,7 +22,7 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
         RowKey.Totals, RowKey.Journal,
         RowKey.Xattr, RowKey.Session, RowKey.OpenFile, RowKey.Locks, RowKey.Openings, RowKey.SessionFile, RowKey.Anchor,
         RowKey.JobLease, RowKey.SourceRow, RowKey.IndexBuild, RowKey.IndexEntry, RowKey.ColumnIndexRow,
-        RowKey.Table, RowKey.PatchPart, RowKey.Mark, RowKey.Reserved {
+        RowKey.Table, RowKey.PatchPart, RowKey.Mark, RowKey.ClosedVersions, RowKey.Reserved {
     /** What is said of a key that cannot be read. */
     String UNKNOWN = "a row";
 
@@ -125,6 +125,9 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
 
     record JobLease(long mount, String job) implements RowKey {}
 
+    /** The login that has made a shared file private. The row outlives the file. */
+    record ClosedVersions(long mount, long inode) implements RowKey {}
+
     /** One of the rows that {@link SourceRecord} describes. The number is an inode, a token or 0. */
     record SourceRow(long mount, int part, long number) implements RowKey {}
 
@@ -223,6 +226,7 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
                 case SourceRow _ -> "the source of a directory";
                 case PatchPart _ -> "a staged patch";
                 case Mark _ -> "a history mark";
+                case ClosedVersions c -> "the privacy of inode " + c.inode;
                 case JobLease _ -> "the lease of a restore or clone";
                 case IndexEntry _ -> "an index of extended attributes";
                 case IndexBuild _,ColumnIndexRow _ -> "an index";
@@ -364,6 +368,7 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
             case SOURCE -> SourceRecord.parseKey(mount, in);
             case PATCH -> new PatchPart(mount, in.u64(), in.orderedUnsigned(), in.u64());
             case HISTORY_MARK -> new Mark(mount, in.u64());
+            case CLOSED_VERSIONS -> new ClosedVersions(mount, in.orderedUnsigned());
             case JOB_LEASE -> new JobLease(mount, new String(in.rest(), StandardCharsets.UTF_8));
             case INDEX_BUILD -> new IndexBuild(mount, in.orderedUnsigned());
             case INDEX_ENTRY -> new IndexEntry(mount, in.orderedUnsigned(), IndexedValue.read(in),

@@ -15,7 +15,7 @@ public enum RowKind {
     BLOB_OWNER('o'), RESTORE('e'), SNAPSHOT_SCHEDULE('s'), SNAPSHOT_TOTALS('w'), EXACT_SNAPSHOTS('x'),
     POSTGRES_MODE('m'), DRAFT('f'), VERSION_LEASE('l'),
     RECORDED_PATH('g'), TABLE('a'), TABLE_DATA('z'), PATCH('q'), HISTORY_MARK('n'), MIGRATION('^'),
-    LEASE_FLAG(']');
+    LEASE_FLAG(']'), CLOSED_VERSIONS('[');
 
     private final int letter;
 
@@ -30,6 +30,7 @@ public enum RowKind {
     /** Null when no kind has this letter. */
     public static RowKind ofLetter(int letter) {
         return switch (letter) {
+            case '[' -> CLOSED_VERSIONS;
             case ']' -> LEASE_FLAG;
             case '^' -> MIGRATION;
             case '_' -> MOUNT_DEFAULTS;

@@ -41,6 +41,7 @@
  * mount n, group 0: what concerns the whole mount
  *   the next free group                    0    F                       {@link io.nokv.fsmeta.record.settings.GroupFenceRecord}
  *   lease on a restore or clone            0    J   name bytes          {@link io.nokv.fsmeta.record.session.JobLeaseRecord}
+ *   a file that was made private           0    [   inode               {@link io.nokv.fsmeta.record.NumberRecord}
  *   the source of a directory              0    i   part number         {@link io.nokv.fsmeta.record.SourceRecord}
  *   the same as N above, in format 3       0    N   group               empty body
  *   a blob that only a pin or a hold keeps 0    p   version id          empty body

@@ -77,7 +77,7 @@ class RecordsTest {
                 new RowKey.Locks(3, (300L << 24) + 9), new RowKey.Openings(3, (300L << 24) + 9),
                 new RowKey.SessionFile(3, 299, 77, (300L << 24) + 9), new RowKey.Anchor(3, 299),
                 new RowKey.PatchPart(3, -4, 2, -5), new RowKey.Mark(3, -6),
-                new RowKey.JobLease(3, "job"), new RowKey.Migration(0), new RowKey.LeaseFlag(0),
+                new RowKey.ClosedVersions(3, 7), new RowKey.JobLease(3, "job"), new RowKey.Migration(0), new RowKey.LeaseFlag(0),
                 new RowKey.SourceRow(3, 0, 7L << 24),
                 new RowKey.Journal(3, 0), new RowKey.Journal(3, 'e'),
                 new RowKey.Counter(3, 300, QuotaScope.ofUser(7)), new RowKey.CounterList(3, 300L << 24),
@@ -136,6 +136,7 @@ class RecordsTest {
             case RowKey.SourceRow s -> SourceRecord.key(s.mount(), s.number());
             case RowKey.PatchPart p -> Keys.patchPart(p.mount(), p.user(), p.part(), p.id());
             case RowKey.Mark m -> Keys.historyMark(m.mount(), m.writer());
+            case RowKey.ClosedVersions c -> Keys.closedVersions(c.mount(), c.inode());
             case RowKey.JobLease j -> Keys.jobLease(j.mount(), j.job());
             case RowKey.IndexBuild b -> Keys.indexBuild(b.mount(), b.index());
             case RowKey.IndexEntry e -> Keys.indexEntry(e.mount(), e.index(), e.value(), e.inode());

@@ -34,6 +34,7 @@ final class FileLocks {
     private final OpenFiles files;
     private final FileData data;
     private final KernelCache cache;
+    private final SharedMemoryFiles sharedMemory;
 
     /** The requests that wait for a lock and were not interrupted. */
     private final Set<Long> waiting = ConcurrentHashMap.newKeySet();
@@ -45,6 +46,7 @@ final class FileLocks {
         this.files = files;
         this.data = data;
         this.cache = cache;
+        this.sharedMemory = new SharedMemoryFiles(namespace, mount, inodes, data, cache);
     }
 
     private Wanted parse(Request r) {
@@ -65,6 +67,7 @@ final class FileLocks {
     void get(Request r) {
         Wanted wanted = parse(r);
         long session = files.requireBound(wanted.node);
+        claimIfShared(wanted, session, r.reply());
         FileLock other = session == 0 && wanted.node.isRemoved() ? null : namespace.getLock(mount, wanted.in(session));
         ByteBuffer out = r.answer();
         if (other == null) {
@@ -103,6 +106,7 @@ final class FileLocks {
         if (session == 0 && node.isRemoved() && inodes.seesWholeMount()) {
             return; // No other descriptor of the file exists.
         }
+        claimIfShared(wanted, session, reply);
         // A lock that was granted after the end of its owner would never be released.
         reply.enter(PendingReply.Stage.UNINTERRUPTIBLE);
         // Recorded before the request for a release that is in flight, and after it for a close during the wait.
@@ -120,6 +124,13 @@ final class FileLocks {
                 inodes.attributes(node.inode());
                 cache.refresh(node, data::readCurrent);
             }
+        }
+    }
+
+    private void claimIfShared(Wanted wanted, long session, PendingReply reply) {
+        if (wanted.owner.kind() == FileLock.Kind.POSIX && SharedMemoryFiles.needsClaim(wanted.node)) {
+            reply.detach();
+            sharedMemory.claim(wanted.node, session);
         }
     }
 
@@ -149,6 +160,7 @@ final class FileLocks {
 
     /** Releases the locks that belong to an open file description: those of flock(2) and of F_OFD_SETLK. */
     void released(Node node, long handle) {
+        sharedMemory.beforeRelease(node);
         node.file().owners.forEach((owner, holder) -> {
             if (holder.handle() == handle) {
                 release(node, owner, holder);

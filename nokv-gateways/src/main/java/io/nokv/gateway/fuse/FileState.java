@@ -2,6 +2,7 @@ package io.nokv.gateway.fuse;
 
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.Stat;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -63,6 +64,8 @@ final class FileState {
     volatile boolean isClosedEarly;
     /** The owners that may hold locks. */
     final Map<Owner, Holder> owners = new ConcurrentHashMap<>();
+    /** The inodes that the locks of this file also protect; see {@link SharedMemoryFiles}. */
+    volatile List<Long> companions = List.of();
     /** Orders the release of an owner's locks with new requests by the same owner. */
     final Object ownersLock = new Object();
 

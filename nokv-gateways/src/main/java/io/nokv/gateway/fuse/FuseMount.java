@@ -3,7 +3,6 @@ package io.nokv.gateway.fuse;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
-import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.AsynchronousCommits;
 import io.nokv.fsmeta.client.lease.LeasedDirectories;
@@ -59,9 +58,9 @@ public final class FuseMount implements AutoCloseable {
      * @param allowedFeatures the flags of INIT that may be used
      * @param growthDelay how long writes that extend an open file stay pending. A fast writer fills its batch earlier, so it gets no further commits
      */
-    record Environment(LongSupplier clockNanos, int allowedFeatures, Duration growthDelay) {
+    record Environment(LongSupplier clockNanos, int allowedFeatures, Duration growthDelay, ShownOwners.Source owners) {
         static final Environment SYSTEM = new Environment(System::nanoTime, Protocol.ALL_FEATURES,
-                Duration.ofSeconds(1));
+                Duration.ofSeconds(1), ShownOwners::ofThisProcess);
     }
 
     private static final int LEASE_HEAP_DIVISOR = 8;
@@ -131,7 +130,7 @@ public final class FuseMount implements AutoCloseable {
             parts.push(closes::close);
             boolean isReadOnly = options.isReadOnly || session.isReadOnly();
             KernelMount kernel = KernelMount.on(mountPoint, "nokv:" + mount, root, isReadOnly, options.allowsOthers,
-                    () -> durable.mount(mount).has(MountOption.POSIX_DEFAULTS));
+                    environment.owners.of(durable, mount));
             Runnable startWriteBack;
             try {
                 names.attach(kernel);
@@ -205,7 +204,7 @@ public final class FuseMount implements AutoCloseable {
         SnapshotFiles files = new SnapshotFiles(namespace, snapshot, contents, lease);
         KernelMount kernel = KernelMount.on(mountPoint, "nokv:" + snapshot.mount() + "@" + snapshot.version(),
                 snapshot.root().inode(), true, allowsOthers,
-                () -> namespace.mount(snapshot.mount()).has(MountOption.POSIX_DEFAULTS));
+                Environment.SYSTEM.owners.of(namespace, snapshot.mount()));
         kernel.serve(files, metrics, Protocol.ALL_FEATURES);
         lease.start(() -> files.invalidate(kernel));
         return new FuseMount(kernel, new ArrayDeque<>(List.of(lease::close, stopRetries, kernel::close)), true);

@@ -75,9 +75,9 @@ record IdMapping(int own, List<Range> ranges, boolean showsAllAsOwn) {
         return shown;
     }
 
-    /** Returns whether a chown only repeats the id that is shown in place of the stored id, as {@code rsync -a} does. */
-    boolean repeatsShown(int requested, int stored) {
-        return requested == own && isReplaced(stored);
+    /** Returns whether the namespace has an id. */
+    boolean maps(int id) {
+        return ranges.stream().anyMatch(range -> range.contains(id));
     }
 
     private boolean isReplaced(int stored) {

@@ -20,7 +20,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** A mount of type fuse: brings each request of the kernel to a file system, on many threads, and the answer back. */
@@ -62,8 +61,7 @@ final class KernelMount implements AutoCloseable {
     private final FuseDevice mounted;
     private final int device;
     private final long root;
-    private final IdMapping users;
-    private final IdMapping groups;
+    private final ShownOwners owners;
     /** On a read-only mount, the kernel keeps the locks itself. */
     private final boolean isReadOnly;
     private final ConnectionWatchdog watchdog;
@@ -95,13 +93,12 @@ final class KernelMount implements AutoCloseable {
     private volatile int features;
     private volatile boolean canExpireNames;
 
-    private KernelMount(FuseDevice mounted, long root, boolean isReadOnly, IdMapping users, IdMapping groups) {
+    private KernelMount(FuseDevice mounted, long root, boolean isReadOnly, ShownOwners owners) {
         this.mounted = mounted;
         this.device = mounted.descriptor();
         this.root = root;
         this.isReadOnly = isReadOnly;
-        this.users = users;
-        this.groups = groups;
+        this.owners = owners;
         this.watchdog = ConnectionWatchdog.start(mounted);
     }
 
@@ -109,15 +106,10 @@ final class KernelMount implements AutoCloseable {
      * Mounts on an existing directory, or adopts {@code /dev/fd/N}. Nothing there can be reached before {@link #serve}.
      *
      * @param allowsOthers whether other local users have access to the file system of a user other than root
-     * @param mapsOwners whether a user other than root appears to own all entries
      */
     static KernelMount on(Path directory, String source, long root, boolean isReadOnly, boolean allowsOthers,
-            BooleanSupplier mapsOwners) throws IOException {
-        IdMapping users = IdMapping.ofUsers();
-        IdMapping shownUsers = !users.isRoot() && mapsOwners.getAsBoolean() ? users.showingAllAsOwn() : users;
-        IdMapping groups = IdMapping.ofGroups();
-        return new KernelMount(FuseDevice.open(directory, source, isReadOnly, allowsOthers), root, isReadOnly,
-                shownUsers, groups);
+            ShownOwners owners) throws IOException {
+        return new KernelMount(FuseDevice.open(directory, source, isReadOnly, allowsOthers), root, isReadOnly, owners);
     }
 
     /** @param allowedFeatures the flags of INIT that may be used if the kernel offers them */
@@ -163,7 +155,7 @@ final class KernelMount implements AutoCloseable {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment errno = Linux.errnoPlace(arena);
             MemorySegment memory = arena.allocate(BUFFER_BYTES, Long.BYTES);
-            Request request = new Request(memory.asByteBuffer(), root, users, groups);
+            Request request = new Request(memory.asByteBuffer(), root, owners, isReadOnly);
             int maxIdle = 2 * files.threads();
             while (true) {
                 int length = Linux.read(device, memory, errno);
@@ -243,7 +235,8 @@ final class KernelMount implements AutoCloseable {
         int errno = Errno.of(e);
         // The program receives only the errno, so the log has the cause.
         if (e instanceof MissingBytesException
-                || (errno == Errno.EPERM && String.valueOf(e.getMessage()).contains(Creator.PRIVACY_REMEDY))) {
+                || (errno == Errno.EPERM
+                        && (opcode == Protocol.SETXATTR || String.valueOf(e.getMessage()).contains(Creator.PRIVACY_REMEDY)))) {
             LOG.log(Level.WARNING, e.getMessage());
         } else if (errno == Errno.EIO && !(e instanceof Errno.Refusal)) {
             LOG.log(Level.WARNING, "request " + Protocol.name(opcode) + " failed", e);

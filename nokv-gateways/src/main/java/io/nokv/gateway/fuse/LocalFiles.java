@@ -34,7 +34,7 @@ public final class LocalFiles implements KernelMount.FileSystem {
     /** Serves {@code directory} at {@code mountPoint} until it is unmounted. */
     public static void serve(Path mountPoint, Path directory) throws IOException, InterruptedException {
         try (KernelMount kernel = KernelMount.on(mountPoint, "passthrough", Namespace.ROOT_INODE, false, false,
-                () -> false)) {
+                ShownOwners.stored())) {
             kernel.serve(new LocalFiles(Files.createDirectories(directory)), GatewayMetrics.NONE,
                     Protocol.ALL_FEATURES);
             Runtime.getRuntime().addShutdownHook(new Thread(kernel::close));

@@ -318,8 +318,9 @@ final class NamespaceFiles implements KernelMount.FileSystem {
             data.dropPrivileges(node, false, r.reply());
         }
         // A chown to the owner that the program has seen, as by rsync -a, must not take the entry from its stored owner.
-        boolean keepsOwner = (which & Protocol.SET_UID) == 0 || r.users.repeatsShown(uid, node.known().uid());
-        boolean keepsGroup = (which & Protocol.SET_GID) == 0 || r.groups.repeatsShown(gid, node.known().gid());
+        ShownOwners.Shown shown = r.shown(node.known());
+        boolean keepsOwner = (which & Protocol.SET_UID) == 0 || (uid == shown.uid() && uid != node.known().uid());
+        boolean keepsGroup = (which & Protocol.SET_GID) == 0 || (gid == shown.gid() && gid != node.known().gid());
         Attributes changed = data.set(node,
                 new Mutation.SetAttr(mount, r.inode(), newMode, keepsOwner ? null : (Integer) r.users.stored(uid),
                         keepsGroup ? null : (Integer) r.groups.stored(gid),

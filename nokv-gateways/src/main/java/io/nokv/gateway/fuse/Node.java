@@ -87,7 +87,7 @@ final class Node {
                 ? a
                 : new Attributes(inode, a.type(), a.mode(), a.uid(), a.gid(), removed ? 0 : a.linkCount(),
                         Math.max(a.size(), pendingEnd), a.rdev(), a.atimeNs(), isWritten ? pendingTimeNs : a.mtimeNs(),
-                        isWritten ? pendingTimeNs : a.ctimeNs(), a.createdNs(), a.version(), a.target());
+                        isWritten ? pendingTimeNs : a.ctimeNs(), a.createdNs(), a.version(), a.target(), a.facts(), a.creator());
     }
 
     /** Caches attributes from the server unless newer ones have overtaken them. A restore can bring a removed inode back. */
@@ -135,7 +135,7 @@ final class Node {
         dropXattrs();
         Attributes a = stored;
         stored = new Attributes(inode, a.type(), a.mode(), a.uid(), a.gid(), a.linkCount(), a.size(), a.rdev(),
-                a.atimeNs(), a.mtimeNs(), a.ctimeNs(), a.createdNs(), 0, a.target());
+                a.atimeNs(), a.mtimeNs(), a.ctimeNs(), a.createdNs(), 0, a.target(), a.facts(), a.creator());
         if (file != null) {
             file.cachedVersion.set(0);
         }
@@ -190,7 +190,7 @@ final class Node {
                 requireNonNullElse(change.uid(), a.uid()),
                 requireNonNullElse(change.gid(), a.gid()), 0, requireNonNullElse(change.size(), a.size()), a.rdev(),
                 requireNonNullElse(change.atimeNs(), a.atimeNs()), requireNonNullElse(change.mtimeNs(), a.mtimeNs()),
-                now(), a.createdNs(), a.version(), a.target());
+                now(), a.createdNs(), a.version(), a.target(), a.facts(), a.creator());
         return known();
     }
 

@@ -3,6 +3,7 @@ package io.nokv.gateway.fuse;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.XattrName;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
@@ -27,6 +28,8 @@ final class Request {
 
     private final ByteBuffer buffer;
     private final long root;
+    private final ShownOwners owners;
+    private final boolean isReadOnly;
     final IdMapping users;
     final IdMapping groups;
     private int opcode;
@@ -38,9 +41,11 @@ final class Request {
     private PendingReply reply;
 
     /** @param root the directory that is mounted */
-    Request(ByteBuffer buffer, long root, IdMapping users, IdMapping groups) {
-        this.users = users;
-        this.groups = groups;
+    Request(ByteBuffer buffer, long root, ShownOwners owners, boolean isReadOnly) {
+        this.owners = owners;
+        this.isReadOnly = isReadOnly;
+        this.users = owners.users;
+        this.groups = owners.groups;
         this.root = root;
         this.buffer = buffer.order(ByteOrder.nativeOrder());
     }
@@ -226,9 +231,18 @@ final class Request {
                 .putLong(Math.floorDiv(a.ctimeNs(), SECOND));
         out.putInt((int) Math.floorMod(a.atimeNs(), SECOND)).putInt((int) Math.floorMod(a.mtimeNs(), SECOND))
                 .putInt((int) Math.floorMod(a.ctimeNs(), SECOND));
-        out.putInt(typeBits(a.type()) | a.mode()).putInt((int) a.linkCount())
-                .putInt(users.shown(a.uid())).putInt(groups.shown(a.gid()));
+        ShownOwners.Shown shown = shown(a);
+        out.putInt(typeBits(a.type()) | shown.mode()).putInt((int) a.linkCount()).putInt(shown.uid()).putInt(shown.gid());
         out.putInt((int) a.rdev()).putInt(BLOCK_BYTES).putInt(0);
+    }
+
+    ShownOwners.Shown shown(Attributes entry) {
+        return owners.of(entry, isReadOnly);
+    }
+
+    /** Returns the value of an extended attribute as the kernel sees it. */
+    byte[] shown(Attributes entry, XattrName name, byte[] value) {
+        return owners.xattr(entry, isReadOnly, name, value);
     }
 
     /** S_IFMT of a mode. */

@@ -151,7 +151,8 @@ final class SnapshotFiles implements KernelMount.FileSystem {
             case Protocol.GETXATTR -> {
                 int room = r.nextInt();
                 r.skip(4);
-                Xattrs.put(r, room, xattr(r.inode(), Xattrs.nextName(r)));
+                XattrName name = Xattrs.nextName(r);
+                Xattrs.put(r, room, r.shown(attributes(r), name, xattr(r.inode(), name)));
             }
             case Protocol.LISTXATTR -> Xattrs.putNames(r, namespace.listXattrs(mount, r.inode(), version));
             case Protocol.STATFS -> {

@@ -91,7 +91,7 @@ final class XattrRequests {
             }
             throw Xattrs.missing(name);
         }
-        Xattrs.put(r, room, value);
+        Xattrs.put(r, room, r.shown(node.known(), name, value));
     }
 
     /** Reads an attribute from the server and caches it. Returns null if it is missing. */
@@ -133,7 +133,7 @@ final class XattrRequests {
             r.skip(4);
             return (flags & Protocol.SETXATTR_KILL_SGID) != 0;
         }
-        int group = r.groups.shown(inode.gid());
+        int group = r.shown(inode).gid();
         return (inode.mode() & Node.SETGID) != 0 && r.uid() != 0 && r.gid() != group
                 && !Caller.hasGroup(r.reply().thread, group);
     }

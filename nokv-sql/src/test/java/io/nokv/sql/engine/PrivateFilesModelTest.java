@@ -112,6 +112,8 @@ final class PrivateFilesModelTest {
         private final Map<Long, List<String>> trashed = new TreeMap<>();
         /** The logins that have been able to see each name, or to read each text, at some version. */
         private final Map<String, Set<String>> known = new HashMap<>();
+        /** The last state of each entry, also after its removal. */
+        private final Map<Long, Node> last = new HashMap<>();
         private int count;
         private long denied;
 
@@ -149,7 +151,14 @@ final class PrivateFilesModelTest {
             return denied;
         }
 
+        /** Returns whether a login may open an entry at a version. A file that was made private later is closed. */
+        private boolean opens(String login, Tree tree, Node node) {
+            return tree.opens(login, node.inode)
+                    && (node.text == null || !last.getOrDefault(node.inode, node).excludes(login));
+        }
+
         private void recordKnowledge() {
+            last.putAll(live.nodes);
             for (Node node : live.nodes.values()) {
                 for (String login : LOGINS) {
                     Set<String> words = known.computeIfAbsent(login, _ -> new TreeSet<>());
@@ -240,7 +249,7 @@ final class PrivateFilesModelTest {
         private void checkCalls(String login, Tree tree) {
             LocalNamespace user = mount.as(login);
             for (Node node : tree.nodes.values()) {
-                boolean opens = tree.opens(login, node.inode);
+                boolean opens = opens(login, tree, node);
                 denied += opens ? 0 : 1;
                 expect(tree.sees(login, node), () -> user.getAttr(NAME, node.inode, tree.version));
                 expect(tree.sees(login, node),
@@ -298,7 +307,7 @@ final class PrivateFilesModelTest {
             LocalNamespace user = mount.as(login);
             FileName name = FileName.of("copy");
             boolean isDraft = random.nextBoolean();
-            if (expect(nodes.stream().allMatch(node -> tree.opens(login, node.inode)), isDraft
+            if (expect(nodes.stream().allMatch(node -> opens(login, tree, node)), isDraft
                     ? () -> user.drafts().create(NAME, inode, tree.version, mount.top, name, _ -> {})
                     : () -> user.cloneSubtree(NAME, inode, tree.version, mount.top, name, _ -> {}))) {
                 String other = any(LOGINS);

@@ -173,7 +173,7 @@ final class PrivateFilesTest {
     }
 
     @Test
-    void aChmodProtectsLaterVersionsOnly() {
+    void aFileThatIsSharedAgainKeepsItsPrivateVersionsClosed() {
         long file = mount.file("ada", mount.top, "notes", 0644, "text");
         long shared = mount.all.readVersion();
         mount.chmod("ada", file, 0600);
@@ -334,7 +334,8 @@ final class PrivateFilesTest {
                 assertThrows(NamespaceException.class, () -> mount.as("ada").apply(setAcl(key, named), null)).reason());
         assertDenied(() -> mount.read("ben", key, 0));
         mount.chmod("ada", key, 0640);
-        mount.as("ada").apply(setAcl(key, named), null);
+        assertEquals(Reason.OPERATION_NOT_PERMITTED,
+                assertThrows(NamespaceException.class, () -> mount.as("ada").apply(setAcl(key, named), null)).reason());
     }
 
     @Test

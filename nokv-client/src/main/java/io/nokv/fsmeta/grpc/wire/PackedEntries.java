@@ -1,22 +1,32 @@
 package io.nokv.fsmeta.grpc.wire;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.ByteString;
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.SourceFacts;
+import io.nokv.proto.fsmeta.v1.ReadDirPlusResponse;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The encoder and decoder of {@code ReadDirPlusResponse.packed_entries}, whose format {@code fsmeta.proto} defines. Not thread-safe. */
 public final class PackedEntries {
     private static final Attributes ZERO = new Attributes(0, FileType.FILE, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, null);
     private static final int INITIAL_BYTES = 1 << 10;
+    /** Upper bounds of the encoded sizes, without the name. */
+    private static final int CREATOR_BYTES = 20;
+    private static final int NUMBER_BYTES = 2;
 
     private final ByteWriter out = new ByteWriter(INITIAL_BYTES);
     private Attributes previous = ZERO;
@@ -26,6 +36,12 @@ public final class PackedEntries {
     private final ByteWriter facts = new ByteWriter(0);
     /** The length of the facts up to the last accepted entry that has any. */
     private int factsLength;
+    /** The numbers of the creators, from 1 in the order of their first entries. */
+    private final Map<Creator, Integer> creators = new LinkedHashMap<>();
+    /** The numbers of the accepted entries' creators, up to the last entry that has one. */
+    private final List<Integer> creatorNumbers = new ArrayList<>();
+    private int creatorBytes;
+    private int count;
     private boolean hasAllFacts = true;
     private boolean hasSources = true;
     private boolean hasUnconfirmed = true;
@@ -76,9 +92,24 @@ public final class PackedEntries {
         (!hasAllFacts ? known.inFormat5() : hasSources ? known : known.inFormat7()).write(facts,
                 a.mtimeNs());
         int neededFacts = all.isEmpty() ? factsLength : facts.size();
-        if (length > 0 && out.size() + neededFacts > maxBytes) {
+        Creator creator = a.creator();
+        boolean hasCreator = creator.id() != Principals.NO_ID;
+        int neededForCreators = !hasCreator
+                ? creatorBytes
+                : creatorBytes + NUMBER_BYTES * (count + 1 - creatorNumbers.size())
+                        + (creators.containsKey(creator) ? 0 : CREATOR_BYTES + creator.name().getBytes(UTF_8).length);
+        if (length > 0 && out.size() + neededFacts + neededForCreators > maxBytes) {
             return false;
         }
+        if (hasCreator) {
+            while (creatorNumbers.size() < count) {
+                creatorNumbers.add(0);
+            }
+            creators.putIfAbsent(creator, creators.size() + 1);
+            creatorNumbers.add(creators.get(creator));
+        }
+        creatorBytes = neededForCreators;
+        count++;
         previous = a;
         length = out.size();
         factsLength = neededFacts;
@@ -95,6 +126,12 @@ public final class PackedEntries {
         return WireValues.wrap(facts.finish()).substring(0, factsLength);
     }
 
+    /** Stores the accepted entries in a response, with their facts and creators. */
+    public ReadDirPlusResponse.Builder finish(ReadDirPlusResponse.Builder response) {
+        creators.keySet().forEach(creator -> response.addCreators(WireValues.creator(creator)));
+        return response.setPackedEntries(finish()).setPackedFacts(finishFacts()).addAllCreatorNumbers(creatorNumbers);
+    }
+
     /**
      * Decodes the entries of a page of {@code directory}.
      *
@@ -106,14 +143,22 @@ public final class PackedEntries {
 
     /** Decodes the entries of a page together with its {@code packed_facts}. */
     public static List<Entry> decode(long directory, ByteString packed, ByteString packedFacts) {
+        return decode(directory,
+                ReadDirPlusResponse.newBuilder().setPackedEntries(packed).setPackedFacts(packedFacts).build());
+    }
+
+    /** Decodes the packed entries of a response, with their facts and creators. */
+    public static List<Entry> decode(long directory, ReadDirPlusResponse page) {
         List<Entry> entries = new ArrayList<>();
-        ByteReader facts = new ByteReader(packedFacts.toByteArray());
-        ByteReader in = new ByteReader(packed.toByteArray());
+        List<Creator> creators = page.getCreatorsList().stream().map(WireValues::creator).toList();
+        ByteReader facts = new ByteReader(page.getPackedFacts().toByteArray());
+        ByteReader in = new ByteReader(page.getPackedEntries().toByteArray());
         Attributes last = ZERO;
         try {
             while (in.remaining() > 0) {
                 FileName name = FileName.read(in);
-                last = readAttributes(in, facts, last);
+                int number = entries.size() < page.getCreatorNumbersCount() ? page.getCreatorNumbers(entries.size()) : 0;
+                last = readAttributes(in, facts, last, number == 0 ? Creator.NONE : creators.get(number - 1));
                 entries.add(new Entry(directory, name, last));
             }
         } catch (NokvException e) {
@@ -122,7 +167,7 @@ public final class PackedEntries {
         return entries;
     }
 
-    private static Attributes readAttributes(ByteReader in, ByteReader facts, Attributes previous) {
+    private static Attributes readAttributes(ByteReader in, ByteReader facts, Attributes previous, Creator creator) {
         long inode = previous.inode() + in.signedVarint();
         FileType type = WireValues.fileType(in.varint(Integer.MAX_VALUE));
         int mode = (int) in.varint();
@@ -139,6 +184,6 @@ public final class PackedEntries {
         int targetBytes = in.varint(Integer.MAX_VALUE) - 1;
         return new Attributes(inode, type, mode, uid, gid, linkCount, size, rdev, atimeNs, mtimeNs, ctimeNs, createdNs,
                 version, targetBytes < 0 ? null : in.raw(targetBytes),
-                facts.remaining() == 0 ? SourceFacts.NONE : SourceFacts.read(facts, mtimeNs));
+                facts.remaining() == 0 ? SourceFacts.NONE : SourceFacts.read(facts, mtimeNs), creator);
     }
 }

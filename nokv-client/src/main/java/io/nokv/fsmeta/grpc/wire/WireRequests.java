@@ -249,8 +249,7 @@ public final class WireRequests {
                 .setUid(n.uid()).setGid(n.gid()).setSize(n.size()).setRdev(n.rdev())
                 .setInheritGroup(n.inheritsGroup()).setRestoredInode(n.number());
         if (!n.creator().equals(Creator.CALLER)) {
-            out.getCreatorBuilder().setUserId(n.creator().id()).setName(n.creator().name())
-                    .setShared(n.creator().isShared());
+            out.setCreator(WireValues.creator(n.creator()));
         }
         if (!n.omitted().isEmpty()) {
             out.setOmitted(OmittedValues.newBuilder().setUid(n.omitted().uid()).setGid(n.omitted().gid())

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.grpc.wire;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
@@ -23,6 +24,7 @@ import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
+import io.nokv.proto.fsmeta.v1.CreatorSpec;
 import io.nokv.proto.fsmeta.v1.DirectoryEvent;
 import io.nokv.proto.fsmeta.v1.DuResponse;
 import io.nokv.proto.fsmeta.v1.EntryInfo;
@@ -99,6 +101,9 @@ public final class WireValues {
         if (!a.facts().isEmpty()) {
             out.setFacts(facts(a.facts()));
         }
+        if (a.creator().id() != Principals.NO_ID) {
+            out.setCreator(creator(a.creator()));
+        }
         return out.build();
     }
 
@@ -106,7 +111,17 @@ public final class WireValues {
         return new Attributes(i.getInode(), fileType(i.getTypeValue()), i.getMode(), i.getUid(), i.getGid(),
                 i.getLinkCount(), i.getSize(), i.getRdev(), i.getAtimeNs(), i.getMtimeNs(), i.getCtimeNs(),
                 i.getCreatedNs(), i.getVersion(), i.hasTarget() ? i.getTarget().toByteArray() : null,
-                i.hasFacts() ? facts(i.getFacts()) : SourceFacts.NONE);
+                i.hasFacts() ? facts(i.getFacts()) : SourceFacts.NONE,
+                i.hasCreator() ? creator(i.getCreator()) : Creator.NONE);
+    }
+
+    static CreatorSpec creator(Creator creator) {
+        return CreatorSpec.newBuilder().setUserId(creator.id()).setName(creator.name()).setShared(creator.isShared())
+                .build();
+    }
+
+    static Creator creator(CreatorSpec spec) {
+        return new Creator(spec.getUserId(), spec.getName(), spec.getShared());
     }
 
     static SourceFactsInfo facts(SourceFacts facts) {

@@ -20,6 +20,7 @@ import io.nokv.fsmeta.exec.mount.InodeAllocation;
 import io.nokv.fsmeta.exec.mount.JournaledMounts;
 import io.nokv.fsmeta.exec.quota.UsageChanges;
 import io.nokv.fsmeta.exec.quota.UsageCommits;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.exec.totals.PendingDeltas;
@@ -38,6 +39,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +100,8 @@ public final class ChangeSet {
     private LongConsumer whenCommitted;
 
     private final List<LockWaits.File> unlocked = new ArrayList<>(0);
+    /** By the mount and the version from which this transaction copies. */
+    private final Map<List<Long>, ClosedVersions> closedVersions = new HashMap<>(0);
 
     ChangeSet(ChangeSets shared, Txn txn) {
         this.shared = shared;
@@ -137,6 +141,7 @@ public final class ChangeSet {
                 case Mutation.Rename rename -> RenamePrimitive.apply(m, rename, subtree);
             };
             PrivateChanges.after(m, mutation, result);
+            StickyCheck.require(m, mutation, result);
             requireNotTooLarge();
             m.parents.applied(mutation, result);
             if (addsData(mutation)) {
@@ -279,6 +284,12 @@ public final class ChangeSet {
         return trial;
     }
 
+    ClosedVersions closedVersions(NamespaceReads source) {
+        long version = source.view.version();
+        return closedVersions.computeIfAbsent(List.of(source.mount, version),
+                _ -> new ClosedVersions(shared.runner.latest(), shared.horizons, source.mountName, source.mount, version));
+    }
+
     /** Frees the events and the rollback state of a trial. */
     public void compactTrial() {
         events.rollbackTo(0);
@@ -295,6 +306,7 @@ public final class ChangeSet {
     /** As {@link #apply}, for clients: nothing comes into directories that were removed, nor back from what was removed for good. */
     public MutationResult applyOfClient(Mutation mutation, boolean subtree) {
         ChmodCheck.require(this, mutation, request);
+        ChmodCheck.requireEnforceable(this, mutation, request);
         if (mutation instanceof Mutation.WriteContent write) {
             PrivateChanges.claimOnWrite(this, write, request);
         }

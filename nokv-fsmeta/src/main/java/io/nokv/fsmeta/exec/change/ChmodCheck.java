@@ -44,9 +44,7 @@ final class ChmodCheck {
                 : Creator.isPrivateMode(entry.mode()) || (creator.id() != Principals.NO_ID && !creator.isShared())) {
             return;
         }
-        // An import writes an entry's ACL before its attributes.
-        if (mutation instanceof Mutation.SetXattr && request.stream()
-                .anyMatch(step -> step instanceof Mutation.SetAttr set && set.inode() == inode && isCopy(set))) {
+        if (mutation instanceof Mutation.SetXattr && isCopied(inode, request)) {
             return;
         }
         if (namesUsers) {
@@ -62,6 +60,35 @@ final class ChmodCheck {
                                 ? "a push has shared it"
                                 : "it has no creator, because it was imported, or created without a login or before format 9")
                         + "; " + Creator.PRIVACY_REMEDY);
+    }
+
+    /** Rejects an ACL that keeps a user or a group from reading a shared entry, if it comes from an ordinary login without a uid. Such logins ignore ACLs. */
+    static void requireEnforceable(ChangeSet changes, Mutation mutation, List<? extends Operation> request) {
+        CallContext context = CallContext.current();
+        Actor actor = context.actor();
+        if (!(mutation instanceof Mutation.SetXattr set) || actor == null || context.identity() != null) {
+            return;
+        }
+        PosixAcl acl = set.name() != null && PosixAcl.isAcl(set.name()) ? PosixAcl.stored(set.value()) : null;
+        if (acl == null || !acl.deniesReading() || Creator.isPrivateMode(acl.mode()) || actor.newGuard() == null
+                || isCopied(set.inode(), request)) {
+            return;
+        }
+        MutationChecks.check(set);
+        MountChanges m = changes.on(set.mount());
+        Attributes entry = m.reads.getAttr(set.inode());
+        if (m.hasPrivateFiles() && entry.facts().source() == 0) {
+            throw new NamespaceException(Reason.OPERATION_NOT_PERMITTED,
+                    "cannot set an ACL on " + m.knownPaths().entry(set.inode()) + " of mount " + set.mount()
+                            + " that denies reading to a user or a group: logins without a uid ignore ACLs; make the"
+                            + " entry private with chmod go=, or move it into a directory with fewer grants");
+        }
+    }
+
+    /** Returns whether a request copies the state of another entry to an inode. An import writes an entry's ACL before its attributes. */
+    private static boolean isCopied(long inode, List<? extends Operation> request) {
+        return request.stream()
+                .anyMatch(step -> step instanceof Mutation.SetAttr set && set.inode() == inode && isCopy(set));
     }
 
     private static boolean setsPrivateMode(Mutation mutation) {

@@ -118,6 +118,7 @@ public final class PrivateChanges {
      * inode's own creator could read the private bytes of another login.
      */
     public static void adopt(MountChanges m, long inode, NamespaceReads source, Attributes state) {
+        requireOpenVersion(m.changes, source, state);
         if (Creator.isPrivateMode(state.mode()) && !precedesPrivateFiles(m.changes, source)) {
             admit(m, state.type(), state.mode(), state.creator());
             setCreator(m, inode, state.creator());
@@ -126,10 +127,23 @@ public final class PrivateChanges {
 
     /** Returns the creator of a copy of an inode. The copy is shared if the original was. */
     public static Creator creatorOfCopy(ChangeSet changes, NamespaceReads source, Attributes original) {
+        requireOpenVersion(changes, source, original);
         Creator creator = original.creator();
         return creator.privateTo(original.mode()) != Principals.NO_ID && precedesPrivateFiles(changes, source)
                 ? creator.shared()
                 : creator;
+    }
+
+    /** Throws PERMISSION_DENIED if the caller is about to copy an earlier version of a file that another login has made private. */
+    private static void requireOpenVersion(ChangeSet changes, NamespaceReads source, Attributes state) {
+        Actor actor = CallContext.current().actor();
+        if (actor != null && state.mayBeClosedTo(actor.id())
+                && changes.shared.mounts.privateEntries(source.mountName) != PrivateEntries.NONE
+                && changes.closedVersions(source).excludes(actor.id(), state) && actor.newGuard() != null) {
+            throw new NamespaceException(Reason.PERMISSION_DENIED, "cannot copy an earlier version of a file of mount "
+                    + source.mountName + ": user " + state.creator().name()
+                    + " has made the file private since; ask that user or a superuser");
+        }
     }
 
     private static boolean precedesPrivateFiles(ChangeSet changes, NamespaceReads source) {

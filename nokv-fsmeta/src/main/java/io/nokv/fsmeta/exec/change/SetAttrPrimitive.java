@@ -77,6 +77,7 @@ final class SetAttrPrimitive {
                 Found dentry = m.reads.requireDentry(at.parent(), at.name());
                 InodeBody before = ((DentryRecord.Embedded) dentry.record()).body();
                 InodeBody after = change.apply(before);
+                ClosedVersions.update(m, s.inode(), before, after);
                 if (!onlyTimesOfADirectory(s, before)) {
                     m.txn.put(Keys.dentry(m.mount, at.parent(), at.name()),
                             new DentryRecord.Embedded(s.inode(), after).encode(at.parent()));
@@ -92,6 +93,7 @@ final class SetAttrPrimitive {
             }
             case InodeRecord.Whole whole -> {
                 InodeBody after = change.apply(whole.body());
+                ClosedVersions.update(m, s.inode(), whole.body(), after);
                 m.txn.put(Keys.inode(m.mount, s.inode()),
                         new InodeRecord.Whole(after, whole.links(), whole.home()).encode());
                 if (whole.home() != 0) {

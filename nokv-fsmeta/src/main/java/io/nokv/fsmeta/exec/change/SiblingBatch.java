@@ -215,7 +215,11 @@ public final class SiblingBatch {
         unlinks.forEach(MutationChecks::check);
         MountChanges m = changes.on(unlinks.getFirst().mount());
         new AuthorityFence(m, CallContext.current().era()).admit(unlinks.getFirst());
-        return UnlinkPrimitive.applyAll(m, unlinks);
+        List<MutationResult> results = UnlinkPrimitive.applyAll(m, unlinks);
+        for (int i = 0; i < results.size(); i++) {
+            StickyCheck.require(m, unlinks.get(i), results.get(i));
+        }
+        return results;
     }
 
     private static List<MutationResult> setXattrs(ChangeSet changes, List<Mutation.SetXattr> sets) {

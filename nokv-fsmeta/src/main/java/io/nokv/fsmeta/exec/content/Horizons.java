@@ -313,4 +313,9 @@ public final class Horizons {
         record.linked().forEach(version -> rows.put(FIRST_LINKED + version, 0L));
         return rows;
     }
+
+    /** Returns whether the tree of a snapshot has an inode. */
+    public boolean isInTree(long mount, String mountName, long version, long root, long inode) {
+        return tree(mount, mountName, version, root).contains(inode);
+    }
 }

@@ -57,7 +57,7 @@ public record OwnedRows(NamespaceReads reads, Consumer<Owned> found) {
             case TABLE -> this::tables;
             case DENTRY -> this::trash;
             // The entries and their contents.
-            case INODE, DIRECTORY, LINK_NAME, XATTR, CONTENT, EXTENT -> () -> {};
+            case INODE, DIRECTORY, LINK_NAME, XATTR, CONTENT, EXTENT, CLOSED_VERSIONS -> () -> {};
             // Parts of the objects above.
             case TABLE_DATA, INDEX_ENTRY, INDEX_BUILD, COLUMN_INDEX, SNAPSHOT_TOTALS, RECORDED_PATH -> () -> {};
             // Counters and references that follow from the entries.

@@ -6,6 +6,7 @@ import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.ExpiryClock;
 import io.nokv.fsmeta.record.ImportRecord;
 import io.nokv.fsmeta.record.KeptRecord;
+import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
@@ -49,6 +50,7 @@ final class KeptExpiry {
         dueMillis.remove(mount);
         if (isPurged) {
             delete(ImportRecord.prefix(mount), _ -> true, shouldStop);
+            delete(Keys.closedVersions(mount), _ -> true, shouldStop);
         }
         if (!delete(KeptRecord.prefix(mount), value -> isPurged || isExpired(view, now, value), shouldStop)) {
             return Long.MAX_VALUE;

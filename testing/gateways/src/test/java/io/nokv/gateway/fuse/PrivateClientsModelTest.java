@@ -296,9 +296,15 @@ final class PrivateClientsModelTest {
                     .collect(Collectors.toSet());
         }
 
+        /** Returns whether a login may open an entry at a version. A file that was made private later is closed. */
+        private boolean opens(Login login, PrivateTree tree, Node node) {
+            Node last = live.nodes().getOrDefault(node.inode(), removed.getOrDefault(node.inode(), node));
+            return tree.opens(login.name(), node.inode()) && (node.text() == null || !last.excludes(login.name()));
+        }
+
         private void checkCalls(Login login, PrivateTree tree) throws Exception {
             for (Node node : tree.nodes().values()) {
-                boolean opens = tree.opens(login.name(), node.inode());
+                boolean opens = opens(login, tree, node);
                 List<?> subject = List.of(login.name(), node, tree.version());
                 expect("gRPC stat", tree.opens(login.name(), node.parent()), subject,
                         () -> login.grpc().stat(MOUNT, EntryPath.of(tree.path(node.inode())), tree.version()));
@@ -351,7 +357,7 @@ final class PrivateClientsModelTest {
         private void checkConsole(Login login, PrivateTree tree) throws Exception {
             for (Node node : tree.nodes().values()) {
                 String query = "?at=" + tree.version() + "&path=" + tree.path(node.inode());
-                boolean opens = tree.opens(login.name(), node.inode());
+                boolean opens = opens(login, tree, node);
                 List<?> subject = List.of(login.name(), query);
                 if (node.text() == null) {
                     Set<String> names = new TreeSet<>(children(tree, node));

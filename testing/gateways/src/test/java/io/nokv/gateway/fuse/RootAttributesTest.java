@@ -25,7 +25,7 @@ final class RootAttributesTest {
         Files.setPosixFilePermissions(scratch, PosixFilePermissions.fromString("rwxr-xr-x"));
         Path mounted = Files.createDirectory(scratch.resolve("mounted"));
         long root = Namespace.ROOT_INODE;
-        try (KernelMount kernel = KernelMount.on(mounted, "test", root, false, false, () -> false)) {
+        try (KernelMount kernel = KernelMount.on(mounted, "test", root, false, false, ShownOwners.stored())) {
             kernel.serve(request -> {
                 if (request.opcode() != Protocol.GETATTR) {
                     throw new Errno.Refusal(Errno.ENOSYS);

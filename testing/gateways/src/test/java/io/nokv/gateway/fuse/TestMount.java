@@ -64,7 +64,7 @@ record TestMount(FuseMount fuse, MountContents contents) implements AutoCloseabl
 
     /** Returns an environment that does not commit growing files early, so that a slow test still decides when its writes are committed. */
     static FuseMount.Environment environment(LongSupplier clockNanos, int features) {
-        return new FuseMount.Environment(clockNanos, features, Duration.ofHours(1));
+        return new FuseMount.Environment(clockNanos, features, Duration.ofHours(1), ShownOwners::ofThisProcess);
     }
 
     static TestMount of(Path mountPoint, Namespace client, ServedSnapshot snapshot) throws IOException {
