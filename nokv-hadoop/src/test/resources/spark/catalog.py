@@ -27,7 +27,7 @@ def pushes_columns_filters_and_limits():
     assert "[name#" in plan and "starts_with(\"path\", '/plan/')" in plan and '("size" > 5) LIMIT 3' in plan and "Filter " not in plan, plan
     assert files._jdf.queryExecution().optimizedPlan().stats().rowCount().get() == 907
     assert files.count() == 907 and len(files.limit(3).collect()) == 3
-    assert rows("SHOW NAMESPACES IN nokv") == [("default",)]
+    assert sorted(rows("SHOW NAMESPACES IN nokv")) == [("archive",), ("default",)]
     assert {"files", "entries", "xattrs"} <= {row[1] for row in rows("SHOW TABLES IN nokv.default")}
     fails("TABLE_OR_VIEW_NOT_FOUND", "SELECT * FROM nokv.default.missing")
     fails("TABLE_OR_VIEW_NOT_FOUND", "SELECT * FROM nokv.spark.files")
@@ -290,3 +290,15 @@ def reads_files_by_their_exact_paths():
     assert rows("SELECT nokv.read_file('default', NULL)") == [(None,)]
     fails("/exact/b*", "SELECT nokv.read_file('default', '/exact/b*')")
     fails("starts with /", "SELECT nokv.read_file('default', 'exact/b1.jpg')")
+
+
+def has_system_columns_and_snapshots():
+    execute("INSERT INTO files (path, checksum) VALUES ('/summed/a', 'md5:1'), ('/summed/b', NULL)")
+    query("SELECT * FROM SNAPSHOT_SUBTREE('/summed', label => 'summed')")
+    assert "checksum" not in spark.table("nokv.default.files").columns
+    assert rows("SELECT name, creator FROM nokv.default.files WHERE checksum = 'md5:1'") == [("a", None)]
+    assert rows("""SELECT f.path, s.fixed FROM nokv.default.snapshots s JOIN nokv.default.files f ON f.inode = s.root_inode
+                   WHERE s.label = 'summed'""") == [("/summed", False)]
+    for table in "files", "inodes", "contents", "extents", "snapshots", "quotas", "sources":
+        columns = ", ".join(["*"] + query(f"SELECT name FROM SYSTEM_COLUMNS('{table}')"))
+        assert len(rows(f"SELECT {columns} FROM nokv.default.{table} LIMIT 3")) == len(query(f"SELECT 1 FROM nokv.{table} LIMIT 3"))

@@ -2154,12 +2154,13 @@ class OpenRequest(_message.Message):
     def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., mount: _Optional[str] = ..., inode: _Optional[int] = ..., session: _Optional[int] = ...) -> None: ...
 
 class PatchAttempt(_message.Message):
-    __slots__ = ["attempt", "author", "base_version", "directory", "id", "label", "lineage", "message", "mount"]
+    __slots__ = ["attempt", "author", "base_version", "directory", "id", "job", "label", "lineage", "message", "mount"]
     ATTEMPT_FIELD_NUMBER: _ClassVar[int]
     AUTHOR_FIELD_NUMBER: _ClassVar[int]
     BASE_VERSION_FIELD_NUMBER: _ClassVar[int]
     DIRECTORY_FIELD_NUMBER: _ClassVar[int]
     ID_FIELD_NUMBER: _ClassVar[int]
+    JOB_FIELD_NUMBER: _ClassVar[int]
     LABEL_FIELD_NUMBER: _ClassVar[int]
     LINEAGE_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_FIELD_NUMBER: _ClassVar[int]
@@ -2169,11 +2170,12 @@ class PatchAttempt(_message.Message):
     base_version: int
     directory: int
     id: int
+    job: bool
     label: str
     lineage: VersionLineage
     message: str
     mount: str
-    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., id: _Optional[int] = ..., attempt: _Optional[int] = ..., base_version: _Optional[int] = ..., label: _Optional[str] = ..., message: _Optional[str] = ..., author: _Optional[str] = ..., lineage: _Optional[_Union[VersionLineage, _Mapping]] = ...) -> None: ...
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., id: _Optional[int] = ..., attempt: _Optional[int] = ..., base_version: _Optional[int] = ..., label: _Optional[str] = ..., message: _Optional[str] = ..., author: _Optional[str] = ..., lineage: _Optional[_Union[VersionLineage, _Mapping]] = ..., job: bool = ...) -> None: ...
 
 class PatchStep(_message.Message):
     __slots__ = ["content", "gid", "kind", "mode", "mtime_ns", "path", "target", "uid", "value"]
@@ -2182,13 +2184,17 @@ class PatchStep(_message.Message):
     CONTENT_FIELD_NUMBER: _ClassVar[int]
     GID_FIELD_NUMBER: _ClassVar[int]
     KIND_ADD_EXTENTS: PatchStep.Kind
+    KIND_ADD_FILE: PatchStep.Kind
+    KIND_ENSURE_DIRECTORY: PatchStep.Kind
     KIND_FIELD_NUMBER: _ClassVar[int]
     KIND_MAKE_DIRECTORY: PatchStep.Kind
     KIND_MAKE_SYMLINK: PatchStep.Kind
+    KIND_PRUNE: PatchStep.Kind
     KIND_PUT_FILE: PatchStep.Kind
     KIND_REMOVE: PatchStep.Kind
     KIND_REMOVE_XATTR: PatchStep.Kind
     KIND_RENAME: PatchStep.Kind
+    KIND_REQUIRE_EMPTY: PatchStep.Kind
     KIND_SET_MODE: PatchStep.Kind
     KIND_SET_OWNER: PatchStep.Kind
     KIND_SET_XATTR: PatchStep.Kind

@@ -4,6 +4,7 @@ import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Condition;
+import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
@@ -16,6 +17,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Operation;
+import io.nokv.fsmeta.api.PatchEdit;
 import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.ResolvedPath;
@@ -52,6 +54,11 @@ final class EntryChanges {
         int masked = mode.getUnmasked() == null ? 0 : mode.getUnmasked().toShort() & ~mode.toShort() & 0777;
         return new NewInode(type, mode.toShort() | addedBits, uid, gid, 0, 0, null, null).inheritingGroup()
                 .omitting(new NewInode.Omitted(!hasAccount, !hasAccount, masked));
+    }
+
+    /** Returns an edit of a job, whose new entry gets the owner that {@link #newInode} gives. */
+    PatchEdit jobEdit(PatchEdit.Kind kind, String path, int mode, Content content) {
+        return new PatchEdit(kind, path, "", mode, hasAccount ? uid : null, 0, content, gid, new byte[0]);
     }
 
     private Change creation(MountPath path, FileType type, FsPermission mode, @Nullable FsPermission parentMode) {

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.ResolvedPath;
@@ -107,6 +108,14 @@ public final class NokvFileSystem extends FileSystem {
         return MountPath.of(makeQualified(path));
     }
 
+    Namespace namespace() {
+        return connection.namespace();
+    }
+
+    EntryChanges changes() {
+        return changes;
+    }
+
     @Override
     public String getScheme() {
         return SCHEME;
@@ -165,7 +174,17 @@ public final class NokvFileSystem extends FileSystem {
     @Override
     public FileStatus getFileStatus(Path path) throws IOException {
         statistics.incrementReadOps(1);
-        return HadoopErrors.read(path, () -> reads.status(resolve(path)));
+        TaskFiles.Place staged = TaskFiles.find(path);
+        return staged != null ? staged.status(blockBytes) : HadoopErrors.read(path, () -> reads.status(resolve(path)));
+    }
+
+    /** Supports only the attribute that ends the task of a {@link JobOutput}. */
+    @Override
+    public byte[] getXAttr(Path path, String name) throws IOException {
+        TaskFiles.Place staged = TaskFiles.find(path);
+        return staged != null && name.equals(TaskFiles.EDITS)
+                ? HadoopErrors.call(path, staged::finish)
+                : super.getXAttr(path, name);
     }
 
     @Override
@@ -283,6 +302,10 @@ public final class NokvFileSystem extends FileSystem {
                 return appendTo(file);
             }
             MountContents contents = connection.contents(file.writableMount());
+            TaskFiles.Place staged = TaskFiles.find(path);
+            if (staged != null) {
+                return new FSDataOutputStream(staged.create(contents), statistics);
+            }
             FsPermission parentMode = createParents ? masked(null, FsPermission.getDirDefault()) : null;
             // Hadoop passes the default if the program names no permission.
             boolean keepsProtection = permission.toShort() == masked(null, FsPermission.getFileDefault()).toShort();
@@ -341,8 +364,10 @@ public final class NokvFileSystem extends FileSystem {
     /** @param permission is used without applying the umask */
     void createDirectory(Path path, FsPermission permission, boolean createParents) throws IOException {
         statistics.incrementWriteOps(1);
-        HadoopErrors.run(path,
-                () -> changes.createDirectory(resolve(path), permission, createParents ? permission : null));
+        if (TaskFiles.find(path) == null) {
+            HadoopErrors.run(path,
+                    () -> changes.createDirectory(resolve(path), permission, createParents ? permission : null));
+        }
     }
 
     @Override
@@ -363,7 +388,8 @@ public final class NokvFileSystem extends FileSystem {
     @Override
     public boolean delete(Path path, boolean recursive) throws IOException {
         statistics.incrementWriteOps(1);
-        return HadoopErrors.call(path, () -> changes.delete(resolve(path), recursive));
+        TaskFiles.Place staged = TaskFiles.find(path);
+        return staged != null ? staged.discard() : HadoopErrors.call(path, () -> changes.delete(resolve(path), recursive));
     }
 
     @Override

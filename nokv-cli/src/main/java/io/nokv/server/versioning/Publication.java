@@ -8,10 +8,9 @@ import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Patch;
-import io.nokv.fsmeta.client.RetryPolicy;
+import io.nokv.fsmeta.client.PatchCommits;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -28,8 +27,6 @@ import java.util.stream.Stream;
 
 /** The steps that all pushes share: the checks of a {@link PushPlan}, its upload as a patch, and the commit with a label. Used once. */
 final class Publication {
-    private static final int MAX_ATTEMPTS = 3;
-
     private final PushLoop.Planned planned;
     private final PushPlan plan;
     private final Dataset dataset;
@@ -119,19 +116,9 @@ final class Publication {
     /** Publishes a patch, and repeats the call after a failover. The server applies a patch once. */
     long publish(Patch patch) {
         transfers.listener.phase("publishing", 0);
-        for (int attempt = 1;; attempt++) {
-            try {
-                long version = namespace.drafts().publishPatch(dataset.mount(), patch, _ -> {});
-                plan.applyToListing();
-                return version;
-            } catch (NamespaceException e) {
-                if (attempt == MAX_ATTEMPTS || !RetryPolicy.isTemporary(e.reason())) {
-                    throw e;
-                }
-                // Unlike a stream, this call waits until a server is available.
-                namespace.readVersion();
-            }
-        }
+        long version = PatchCommits.publish(namespace, dataset.mount(), patch);
+        plan.applyToListing();
+        return version;
     }
 
     /** Names the files and directories that a private mode would protect outside a dataset. */

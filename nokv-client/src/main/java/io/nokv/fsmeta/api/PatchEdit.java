@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param target the new path of a rename, the target of a symlink, or the escaped name of an extended attribute
  * @param uid the owner of a new entry; null for the owner of the patch's directory. A call with a POSIX identity ignores it
- * @param gid the group that {@link Kind#SET_OWNER} sets
+ * @param gid the group that {@link Kind#SET_OWNER} sets, or that of a job's new entry with a uid
  * @param value the value that {@link Kind#SET_XATTR} sets
  */
 @SuppressWarnings("ArrayRecordComponent") // The methods equals and hashCode compare the bytes.
@@ -23,7 +23,7 @@ public record PatchEdit(Kind kind, String path, String target, int mode, @Nullab
 
     /** The kinds of edits. */
     public enum Kind {
-        /** Removes an entry with everything below it. */
+        /** Removes an entry with everything below it. In a job, it removes only a file that exists. */
         REMOVE,
         /** Moves an entry to a free path. */
         RENAME, MAKE_DIRECTORY, MAKE_SYMLINK,
@@ -32,14 +32,27 @@ public record PatchEdit(Kind kind, String path, String target, int mode, @Nullab
         /** Adds extents to the file of the preceding edit. */
         ADD_EXTENTS, SET_MODE, SET_XATTR,
         /** Removes an extended attribute, unless it is missing. */
-        REMOVE_XATTR, SET_OWNER;
+        REMOVE_XATTR, SET_OWNER,
+        /** Creates a directory unless it exists. This kind and the following ones belong to {@linkplain Patch#isJob jobs}. */
+        ENSURE_DIRECTORY,
+        /** Creates a file as any client would, and removes an earlier file of that name. */
+        ADD_FILE,
+        /** Removes all entries below a directory, except for the directories that earlier edits have ensured. The empty path means the top. */
+        PRUNE,
+        /** Fails with ALREADY_EXISTS if a directory has entries. The empty path means the top. */
+        REQUIRE_EMPTY;
 
         /** The kinds in the order of their stored and transmitted numbers, which start at 1. */
         public static final List<Kind> BY_NUMBER = List.of(REMOVE, RENAME, MAKE_DIRECTORY, MAKE_SYMLINK, PUT_FILE,
-                ADD_EXTENTS, SET_MODE, SET_XATTR, REMOVE_XATTR, SET_OWNER);
+                ADD_EXTENTS, SET_MODE, SET_XATTR, REMOVE_XATTR, SET_OWNER, ENSURE_DIRECTORY, ADD_FILE, PRUNE, REQUIRE_EMPTY);
 
         public int number() {
             return BY_NUMBER.indexOf(this) + 1;
+        }
+
+        /** Returns whether only a job can have such an edit. */
+        public boolean isOfJob() {
+            return compareTo(ENSURE_DIRECTORY) >= 0;
         }
 
         /** Returns whether the edit changes an owner or an extended attribute, which needs format 9. */

@@ -28,6 +28,8 @@ public enum FormatFeature {
     SHARED_SEQUENCES(10, "a default that calls nextval for a sequence that its column does not own"),
     /** An earlier release does not know the row, and would leave it when the file is shared again. */
     CLOSED_VERSIONS(10, "the protection of a private file's earlier versions"),
+    /** An earlier release cannot read the edits of such a patch. */
+    JOB_PATCHES(10, "the atomic commit of a job"),
     ;
 
     private final int format;

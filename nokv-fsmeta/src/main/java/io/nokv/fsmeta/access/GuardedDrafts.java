@@ -125,7 +125,10 @@ record GuardedDrafts(LocalNamespace all, Rights rights, CallGuard guard) impleme
         rights.requireWrite(mount);
         LongConsumer checked = guard.whileWritableInOneCommit(mount, patch.directory(), progress);
         guard.requireSeen(mount, patch.directory(), patch.baseVersion());
-        guard.requireNoPrivateDirectories(mount, patch.directory(), 0);
+        if (!patch.isJob()) {
+            // A job checks each directory that it enters instead.
+            guard.requireNoPrivateDirectories(mount, patch.directory(), 0);
+        }
         Lineage lineage = patch.lineage();
         if (lineage != null && !lineage.parents().isEmpty()) {
             guard.requireComparable(mount, lineage.parentDirectory(), lineage.parents().getFirst());

@@ -34,8 +34,7 @@ import org.apache.spark.util.SerializableConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spark's catalog of one database. Its namespaces are the mounts, and their tables are {@code files}, {@code entries}, {@code xattrs} and the permanent
- * tables.
+ * Spark's catalog of one database. Its namespaces are the mounts, and their tables are {@link TableName#BUILT_IN} and the permanent tables.
  */
 @SuppressWarnings("NullAway.Init") // Spark calls initialize first.
 public final class NokvCatalog implements StagingTableCatalog, SupportsNamespaces, FunctionCatalog {
@@ -107,7 +106,11 @@ public final class NokvCatalog implements StagingTableCatalog, SupportsNamespace
             }
             throw new NoSuchTableException(table);
         }
-        return new NokvTable(options, versions, nameOf(table), columns, asOf);
+        return new NokvTable(options, versions, nameOf(table), columns,
+                nameOf(table).isBuiltIn()
+                        ? inMount(table.namespace(), "describe table " + nameOf(table), List.of(), nameOf(table)::systemColumns)
+                        : List.of(),
+                asOf);
     }
 
     @Override
@@ -151,7 +154,7 @@ public final class NokvCatalog implements StagingTableCatalog, SupportsNamespace
     public Table createTable(Identifier table, TableInfo info)
             throws TableAlreadyExistsException, NoSuchNamespaceException {
         stageCreate(table, info).commitStagedChanges();
-        return new NokvTable(options, versions, nameOf(table), describe(table, null), null);
+        return new NokvTable(options, versions, nameOf(table), describe(table, null), List.of(), null);
     }
 
     @Override

@@ -2,13 +2,17 @@ package io.nokv.hadoop.spark;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.spark.sql.connector.catalog.Column;
+import org.apache.spark.sql.connector.catalog.MetadataColumn;
+import org.apache.spark.sql.connector.catalog.SupportsMetadataColumns;
 import org.apache.spark.sql.connector.catalog.SupportsRead;
 import org.apache.spark.sql.connector.catalog.SupportsWrite;
 import org.apache.spark.sql.connector.catalog.TableCapability;
 import org.apache.spark.sql.connector.read.ScanBuilder;
 import org.apache.spark.sql.connector.write.LogicalWriteInfo;
 import org.apache.spark.sql.connector.write.WriteBuilder;
+import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +22,20 @@ import org.jspecify.annotations.Nullable;
  * @param asOf the version, label or time that the query names, or null
  */
 record NokvTable(CatalogOptions options, QueryVersions versions, TableName table, List<SqlColumn> described,
-        @Nullable String asOf) implements SupportsRead, SupportsWrite {
+        List<SqlColumn> systemColumns, @Nullable String asOf) implements SupportsRead, SupportsWrite, SupportsMetadataColumns {
+    private record SystemColumn(String name, DataType dataType) implements MetadataColumn {}
+
+    @Override
+    public MetadataColumn[] metadataColumns() {
+        return systemColumns.stream().map(column -> new SystemColumn(column.name(), column.sparkType()))
+                .toArray(MetadataColumn[]::new);
+    }
+
+    /** Returns the columns that a query can name. */
+    List<SqlColumn> allColumns() {
+        return Stream.concat(described.stream(), systemColumns.stream()).toList();
+    }
+
     @Override
     public String name() {
         return table.toString();

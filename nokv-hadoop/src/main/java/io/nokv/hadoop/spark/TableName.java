@@ -1,20 +1,56 @@
 package io.nokv.hadoop.spark;
 
+import static java.util.stream.Collectors.joining;
+
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /** A table of a mount. NoKV keeps the case of its name, but matches names without regard to case. */
 record TableName(String mount, String name) {
-    static final List<String> BUILT_IN = List.of("entries", "files", "xattrs");
+    /** No permanent table can have one of these names. */
+    static final List<String> BUILT_IN = List.of("contents", "entries", "extents", "files", "inodes", "quotas",
+            "snapshots", "sources", "xattrs");
+    private static final Set<String> WITH_RANGES = Set.of("entries", "files", "xattrs");
+    private static final String NO_FUNCTION = "42883";
     /** Only built-in objects have lower OIDs. Outside PostgreSQL mode, both kinds of tables have the same schema. */
     private static final String IS_STORED = "c.oid >= 100000";
     private static final String IS_PERMANENT = "c.relkind = 'r' AND " + IS_STORED;
 
     boolean isBuiltIn() {
         return BUILT_IN.contains(name.toLowerCase(Locale.ROOT));
+    }
+
+    /** Returns whether the server can divide the table. */
+    boolean hasRanges() {
+        return !isBuiltIn() || WITH_RANGES.contains(name.toLowerCase(Locale.ROOT));
+    }
+
+    /** Returns the columns that {@code *} omits. A server before 0.10.0 lists none. */
+    List<SqlColumn> systemColumns(Connection connection) throws SQLException {
+        List<String> names;
+        try {
+            names = Sql.values(connection, "SELECT name FROM SYSTEM_COLUMNS(" + Sql.literal(name) + ")");
+        } catch (SQLException e) {
+            if (!NO_FUNCTION.equals(e.getSQLState())) {
+                throw e;
+            }
+            return List.of();
+        }
+        if (names.isEmpty()) {
+            return List.of();
+        }
+        List<String> types = Sql.rows(connection,
+                "SELECT " + names.stream().map(each -> "pg_typeof(t." + Sql.name(each) + ")::text").collect(joining(", "))
+                        + " FROM (VALUES (1)) AS one (n) LEFT JOIN (SELECT "
+                        + names.stream().map(Sql::name).collect(joining(", ")) + " FROM " + sql()
+                        + " LIMIT 0) AS t ON TRUE")
+                .get(0);
+        return IntStream.range(0, names.size()).mapToObj(i -> SqlColumn.ofSql(names.get(i), types.get(i), false)).toList();
     }
 
     /** Returns a name that is equal for all spellings. */

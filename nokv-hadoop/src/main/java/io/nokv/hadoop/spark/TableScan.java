@@ -106,7 +106,9 @@ final class TableScan implements Batch, SupportsReportStatistics {
         if (rows < 0) {
             rows = atVersion(connection -> {
                 requireSameTypes(table.table().describe(connection));
-                return Long.parseLong(ranges(connection, "estimated_rows", 1).get(0));
+                return Long.parseLong((table.table().hasRanges()
+                        ? ranges(connection, "estimated_rows", 1)
+                        : Sql.values(connection, "SELECT count(*) FROM " + table.table().sql())).get(0));
             });
         }
         return rows;
@@ -171,7 +173,7 @@ final class TableScan implements Batch, SupportsReportStatistics {
             throw new IllegalStateException("cannot choose one version for all tables of the query that reads " + table
                     + ", because it was optimized outside of a QueryExecution");
         }
-        int parts = partitions();
+        int parts = table.table().hasRanges() ? partitions() : 1;
         String select = "SELECT " + (request.columns.isEmpty()
                 ? "TRUE"
                 : request.columns.stream().map(SqlColumn::toWire).collect(Collectors.joining(", "))) + " FROM "

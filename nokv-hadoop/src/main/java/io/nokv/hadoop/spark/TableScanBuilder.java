@@ -42,7 +42,7 @@ final class TableScanBuilder
     public Predicate[] pushPredicates(Predicate[] predicates) {
         // In NoKV's SQL, a condition on the mount of a built-in table selects other mounts instead of filtering rows.
         PredicateSql translation = new PredicateSql(
-                table.described().stream()
+                table.allColumns().stream()
                         .filter(column -> !(table.table().isBuiltIn() && column.name().equals("mount"))).toList(),
                 this::isPostgresMode);
         List<Predicate> left = new ArrayList<>();
@@ -78,7 +78,7 @@ final class TableScanBuilder
     @Override
     public void pruneColumns(StructType required) {
         Set<String> names = Set.of(required.fieldNames());
-        columns = table.described().stream().filter(column -> names.contains(column.name())).toList();
+        columns = table.allColumns().stream().filter(column -> names.contains(column.name())).toList();
     }
 
     /** Limits each partition. Spark still limits their union. */

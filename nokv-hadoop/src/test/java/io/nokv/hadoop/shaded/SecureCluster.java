@@ -135,6 +135,11 @@ final class SecureCluster implements AutoCloseable {
         cluster.nodes().get(leader).kill();
     }
 
+    /** Kills the current leader, and starts it again. */
+    void restartLeader() throws IOException {
+        cluster.nodes().get(findLeader()).restart();
+    }
+
     @Override
     public void close() {
         if (cluster != null) {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Spark on Java 17, set up as {@code docs/guides/spark.md} says, with its blobs in MinIO. */
+/** Spark on Java 17, set up as {@code docs/guides/spark.md} says. A second mount has its blobs in MinIO. */
 @Tag(Tier.SYSTEM)
 class SparkJobsTest {
     private static final int WRITERS = 4;
@@ -54,7 +54,7 @@ class SparkJobsTest {
                 .replace("localhost:8090", server.grpcAddress())
                 .replace("localhost:8432", server.postgresAddress())
                 .replace("sql.port  8432", "sql.port  " + server.postgresAddress().replaceFirst(".*:", ""))
-                .replace("http://localhost:9000", minio.endpoint().toString())
+                
                 .replaceAll("/opt/nokv-hadoop-[\\d.]+-all\\.jar", PythonSession.hadoopJar().toString());
         return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL).matcher(page).results()
                 .map(block -> block.group(1).strip()).toList();
@@ -76,7 +76,8 @@ class SparkJobsTest {
         minio = closedLater(Minio.start(directory));
         buckets = closedLater(Buckets.of(minio));
         buckets.client().createBucket(request -> request.bucket("blobs"));
-        runCommand(guide("sh").getFirst());
+        runCommand("nokv mount register archive");
+        runCommand("nokv mount set-storage archive --blob-store s3://blobs/archive --endpoint " + minio.endpoint());
         // Iceberg serializes the commits of one process by their URL. A host name for each writer leaves the race to NoKV.
         String writers = IntStream.range(0, WRITERS).mapToObj(writer -> """
                 spark.hadoop.fs.nokv.host.writerN.servers %s
@@ -110,7 +111,7 @@ class SparkJobsTest {
                             return values
                         """
                         .formatted(server.grpcAddress(), server.postgresAddress()));
-        for (String script : List.of("catalog.py", "pushdown.py", "frames.py")) {
+        for (String script : List.of("catalog.py", "pushdown.py", "frames.py", "files.py")) {
             spark.run(Files.readString(SourceTree.resolve("nokv-hadoop/src/test/resources/spark/" + script)));
         }
     }
@@ -126,7 +127,6 @@ class SparkJobsTest {
     void theGuideWritesPartitionedParquetAndReadsItsSnapshot() throws IOException {
         assertEquals("17", spark.run("print(spark._jvm.java.lang.Runtime.version().feature())"));
         spark.run(guide("python").getFirst());
-        runCommand(guide("sh").get(1));
         assertEquals(guide("text").getFirst(), spark.run(guide("python").get(1)));
         assertEquals("['_SUCCESS', 'day=0', 'day=1', 'day=2'] 33333 1666650000", spark.run("""
                 events = spark._jvm.org.apache.hadoop.fs.Path(root + "@v1/events")
@@ -134,7 +134,24 @@ class SparkJobsTest {
                 day = spark.read.parquet(root + "@v1/events").where("day = 2").selectExpr("count(*)", "sum(id)").first()
                 print([status.getPath().getName() for status in listed], *day)
                 """));
+    }
+
+    @Test
+    void tasksWriteToABucket() throws IOException {
+        assertEquals("100000", spark.run("""
+                archived = root.replace("/default", "/archive/events")
+                spark.range(0, 100_000, 1, 4).write.parquet(archived)
+                print(spark.read.parquet(archived).count())
+                """));
         assertTrue(buckets.client().listObjectsV2(request -> request.bucket("blobs")).keyCount() > 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a_failed_job_changes_nothing", "an_overwrite_keeps_its_directories",
+            "jobs_on_a_new_directory_do_not_mix", "writes_each_format", "overwrites_the_partitions_of_a_table",
+            "leaves_other_file_systems_alone"})
+    void aJobOnFiles(String check) throws IOException {
+        spark.run(check + "()");
     }
 
     @Test
@@ -148,7 +165,7 @@ class SparkJobsTest {
     void theGuideScoresAnnotatedFiles() throws IOException {
         spark.run(guide("python").get(2));
         spark.run("execute(\"\"\"" + guide("sql").getFirst() + "\"\"\")");
-        runCommand(guide("sh").get(2));
+        runCommand(guide("sh").getFirst());
         // The job must not see changes after the snapshot.
         spark.run("""
                 execute("DELETE FROM boxes")
@@ -162,7 +179,7 @@ class SparkJobsTest {
             "writes_atomically", "survives_a_lost_commit", "explains_an_ended_lease",
             "replaces_only_with_types_that_fit", "applies_defaults", "reads_only_its_mount",
             "keeps_rows_that_arrive_during_an_overwrite", "reports_the_size_of_long_values",
-            "reads_files_by_their_exact_paths"})
+            "reads_files_by_their_exact_paths", "has_system_columns_and_snapshots"})
     void theCatalog(String check) throws IOException {
         spark.run(check + "()");
         Await.value("the removal of the staging tables",

@@ -1,5 +1,6 @@
 package io.nokv.hadoop.shaded;
 
+import io.nokv.testing.Await;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.HeldPorts;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The processes of a standalone Spark cluster: a master, and two workers with one core each on different loopback addresses. */
@@ -64,7 +66,8 @@ final class StandaloneSpark implements AutoCloseable {
 
     void killAnExecutor() {
         ProcessHandle worker = ProcessHandle.of(processes.getLast().pid()).orElseThrow();
-        ProcessHandle executor = worker.children().findFirst().orElseThrow();
+        ProcessHandle executor = Await.value("an executor", () -> worker.children().findFirst(), Optional::isPresent)
+                .orElseThrow();
         List<ProcessHandle> python = executor.descendants().toList();
         executor.destroyForcibly();
         python.forEach(ProcessHandle::destroyForcibly);

@@ -106,6 +106,10 @@ public enum TableFunction {
             List.of(Parameter.text("table_name"), Parameter.number("parts"), Parameter.text("subtree"),
                     Parameter.number("snapshot")),
             List.of(List.of("table_name", "parts", "subtree")), List.of("subtree", "snapshot"), RangeRow.columns()),
+    /** Source rows: the names. */
+    SYSTEM_COLUMNS("SYSTEM_COLUMNS(table_name)", "Lists the system columns of a built-in table", false,
+            List.of(Parameter.text("table_name")), List.of(List.of("table_name")), List.of(),
+            List.of(TableColumn.text("name", 63, "Name of the column", (_, s) -> (String) s))),
     ACQUIRE_LEASE("ACQUIRE_LEASE(ttl [, holder] [, snapshot => version])",
             "Keeps a version readable for as long as the lease is renewed", true,
             List.of(Parameter.number("ttl"), Parameter.text("holder"), Parameter.number("snapshot")),
@@ -448,7 +452,7 @@ public enum TableFunction {
 
     /** Returns whether its first argument is a path or a mount, which selects among snapshots with the same label. */
     public boolean startsWithPlace() {
-        return this != TABLE_RANGES && this != ACQUIRE_LEASE;
+        return this != TABLE_RANGES && this != SYSTEM_COLUMNS && this != ACQUIRE_LEASE;
     }
 
     /** Returns the functions that are read as tables. */

@@ -22,7 +22,7 @@ public final class WirePatches {
 
     public static PatchAttempt patch(String mount, Patch patch) {
         PatchAttempt.Builder message = PatchAttempt.newBuilder().setMount(mount).setDirectory(patch.directory())
-                .setId(patch.id()).setAttempt(patch.attempt()).setBaseVersion(patch.baseVersion())
+                .setId(patch.id()).setAttempt(patch.attempt()).setBaseVersion(patch.baseVersion()).setJob(patch.isJob())
                 .setLabel(patch.label().name()).setMessage(patch.label().message()).setAuthor(patch.label().author());
         Lineage lineage = patch.lineage();
         if (lineage != null) {
@@ -38,7 +38,8 @@ public final class WirePatches {
                 new CommitLabel(patch.getLabel(), patch.getMessage(), patch.getAuthor()),
                 patch.hasLineage()
                         ? new Lineage(lineage.getParentsList(), lineage.getParentDirectory(), lineage.getForce())
-                        : null);
+                        : null,
+                patch.getJob());
     }
 
     public static List<PatchStep> steps(List<PatchEdit> edits) {

@@ -25,6 +25,15 @@ interface EntryRemover {
         return (at, _) -> changes.apply(new Mutation.RemoveSubtree(mount, at.parent(), at.name()));
     }
 
+    /** Removes a tree entry by entry, because a POSIX identity cannot use the trash. */
+    static void removeAsIdentity(ChangeSet changes, String mount, EntryKey at, Runnable beforeMutation) {
+        NamespaceReads reads = changes.on(mount).reads;
+        walk(reads, reads.requireDentry(at.parent(), at.name()), _ -> true, entry -> {
+            beforeMutation.run();
+            changes.applyOfPush(deletion(mount, entry));
+        });
+    }
+
     /** Visits the entries of a tree and then its top, each directory after its entries. The visitor may remove them. */
     static void walk(NamespaceReads reads, Found top, Predicate<Found> enters, Consumer<Found> visitor) {
         record Level(Found directory, DentryListing entries) {}

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The base of a patch with a {@link Lineage} is its first parent. Each attempt lets a {@link VersionWriter} restore that tree first, so a concurrent
  * change of the directory only causes another attempt.
+ *
+ * <p>The patch of a job has no base. Its commit depends only on the directories that its {@link JobWriter} uses.
  */
 public record PatchPublisher(TxnRunner runner, Ports ports, Mounts mounts, Transactions transactions,
         CommitLabels labels, TreeMerges merges) {
@@ -59,7 +62,9 @@ public record PatchPublisher(TxnRunner runner, Ports ports, Mounts mounts, Trans
     /** Implements {@link Drafts#publishPatch}. */
     public long publish(String mount, Patch patch, LongConsumer progress) {
         Lineage lineage = patch.lineage();
-        if (lineage == null && patch.baseVersion() <= 0) {
+        if (patch.isJob() && (lineage != null || patch.baseVersion() != 0)) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the patch of a job takes no base and no lineage");
+        } else if (!patch.isJob() && lineage == null && patch.baseVersion() <= 0) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "a patch needs the version of its base, not " + patch.baseVersion());
         } else if (lineage != null && (patch.baseVersion() != 0 || lineage.parents().size() > Lineage.MAX_PARENTS
@@ -79,7 +84,9 @@ public record PatchPublisher(TxnRunner runner, Ports ports, Mounts mounts, Trans
             runner.awaitReplicated();
             return done.value();
         }
-        labels.committed(new Mounts.Registered(mount, mounts.number(runner.latest(), mount)), patch.directory());
+        if (patch.hasLabel()) {
+            labels.committed(new Mounts.Registered(mount, mounts.number(runner.latest(), mount)), patch.directory());
+        }
         return done.version();
     }
 
@@ -119,23 +126,29 @@ public record PatchPublisher(TxnRunner runner, Ports ports, Mounts mounts, Trans
         }
         TreeMerges.requireLive(now, patch.directory(), "the target of the patch", "");
         Identity who = CallContext.current().identity();
-        OptionalLong allChanges = who == null && attempt <= OPTIMISTIC_ATTEMPTS
+        OptionalLong allChanges = !patch.isJob() && who == null && attempt <= OPTIMISTIC_ATTEMPTS
                 && head.batches() <= MAX_OPTIMISTIC_BATCHES
                         ? runner.topicOfAllChanges()
                         : OptionalLong.empty();
-        if (allChanges.isEmpty()) {
+        if (allChanges.isEmpty() && (!patch.isJob() || (patch.hasLabel() && who != null))) {
             readTree(changes, now, patch.directory(), who, work);
         }
         Lineage lineage = patch.lineage();
-        if (lineage == null && hasChanged(mount, patch, patch.baseVersion(), changes.txn.version(), work)) {
+        if (patch.baseVersion() != 0 && hasChanged(mount, patch, patch.baseVersion(), changes.txn.version(), work)) {
             throw changed(mount, patch);
         }
-        labels.check(now, patch.directory(), patch.label());
+        if (patch.hasLabel()) {
+            labels.check(now, patch.directory(), patch.label());
+        }
         TreeMerges.checkPath(changes, now, patch.directory());
         changes.deferQuotas();
         if (lineage == null) {
-            applyEdits(new PatchWriter(changes, mount, patch.directory(), null, work::report), now, patch, head);
-            labels.add(changes.on(mount), patch.directory(), patch.label());
+            applyEdits(patch.isJob()
+                    ? new JobWriter(changes, mounts, mount, patch.directory(), work::report)::apply
+                    : new PatchWriter(changes, mount, patch.directory(), null, work::report)::apply, now, patch, head);
+            if (patch.hasLabel()) {
+                labels.add(changes.on(mount), patch.directory(), patch.label());
+            }
         } else {
             writeVersion(changes, now, patch, lineage, head, work);
             labels.addVersion(changes, mount, patch.directory(), patch.label(), lineage.parents());
@@ -164,7 +177,7 @@ public record PatchPublisher(TxnRunner runner, Ports ports, Mounts mounts, Trans
             List<TreeNode> parents = parents(live.labels, lineage).stream().map(live::treeOf).toList();
             VersionWriter version = new VersionWriter(changes, runner, live, work);
             version.switchTo(parents.isEmpty() ? null : parents.getFirst());
-            applyEdits(new PatchWriter(changes, now.mountName, patch.directory(), version, work::report), now, patch,
+            applyEdits(new PatchWriter(changes, now.mountName, patch.directory(), version, work::report)::apply, now, patch,
                     head);
             version.finish(parents, lineage.force());
         } finally {
@@ -172,13 +185,13 @@ public record PatchPublisher(TxnRunner runner, Ports ports, Mounts mounts, Trans
         }
     }
 
-    private static void applyEdits(PatchWriter writer, NamespaceReads now, Patch patch, PatchBatch head) {
+    private static void applyEdits(Consumer<List<PatchEdit>> writer, NamespaceReads now, Patch patch, PatchBatch head) {
         for (int batch = 0; batch < head.batches(); batch++) {
             List<PatchEdit> edits = PatchTable.edits(now, patch.id(), batch);
             if (edits == null) {
                 throw PatchTable.gone(patch);
             }
-            writer.apply(edits);
+            writer.accept(edits);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.draft;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.CallContext;
@@ -58,6 +59,9 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
     /** Implements {@link Drafts#stagePatch}, and returns the head of the patch. */
     public PatchRecord stage(String mount, Patch patch, int batch, List<PatchEdit> edits) {
         validate(batch, edits);
+        if (patch.isJob() || edits.stream().anyMatch(edit -> edit.kind().isOfJob())) {
+            runner.require(FormatFeature.JOB_PATCHES);
+        }
         byte[] row = PatchRecord.encodeEdits(edits);
         List<BlobId> blobs = edits.stream().flatMap(edit -> edit.content().extents().stream()).map(Extent::blob)
                 .distinct().toList();
@@ -72,7 +76,9 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
             }
             Usage staged = Usage.NONE;
             if (batch == 0) {
-                labels.check(m.reads, patch.directory(), patch.label());
+                if (patch.hasLabel()) {
+                    labels.check(m.reads, patch.directory(), patch.label());
+                }
                 supersede(m, patch.id(), head == null ? 0 : head.batches(), discarded);
                 deleteBatches(m, CallContext.current().actorId(), patch.id(), head == null ? 0 : head.batches());
             } else if (head == null || !isOf(head, patch) || batch != head.batches()) {
@@ -102,7 +108,9 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
                     + Patch.MAX_BATCH_BYTES + "; split it into several");
         }
         for (PatchEdit edit : edits) {
-            PatchWriter.names(edit.path());
+            if (!JobWriter.isOfTop(edit)) {
+                PatchWriter.names(edit.path());
+            }
             if (edit.kind() == PatchEdit.Kind.RENAME) {
                 PatchWriter.names(edit.target());
             } else if (edit.kind() == PatchEdit.Kind.SET_XATTR || edit.kind() == PatchEdit.Kind.REMOVE_XATTR) {
@@ -116,8 +124,8 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
         Usage sum = before;
         for (PatchEdit edit : edits) {
             sum = switch (edit.kind()) {
-                case PUT_FILE, MAKE_DIRECTORY, MAKE_SYMLINK -> plus(sum, new Usage(edit.content().size(), 1));
-                case REMOVE, RENAME, ADD_EXTENTS, SET_MODE, SET_XATTR, REMOVE_XATTR, SET_OWNER -> sum;
+                case PUT_FILE, ADD_FILE, MAKE_DIRECTORY, MAKE_SYMLINK -> plus(sum, new Usage(edit.content().size(), 1));
+                case REMOVE, RENAME, ADD_EXTENTS, SET_MODE, SET_XATTR, REMOVE_XATTR, SET_OWNER, ENSURE_DIRECTORY, PRUNE, REQUIRE_EMPTY -> sum;
             };
         }
         return sum;

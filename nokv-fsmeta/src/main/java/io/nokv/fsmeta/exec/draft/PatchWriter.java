@@ -161,6 +161,8 @@ final class PatchWriter {
                 Found old = reads.dentry(at.parent(), at.name());
                 return old == null ? createFile(at, edit) : replaceFile(at, reads.attributes(old), edit);
             }
+            case ENSURE_DIRECTORY, ADD_FILE, PRUNE, REQUIRE_EMPTY -> throw new NamespaceException(
+                    Reason.INVALID_ARGUMENT, "only the patch of a job can have an edit of the kind " + edit.kind());
             case ADD_EXTENTS -> {
                 if (reads.requireDentry(at.parent(), at.name()).inode() != lastFile) {
                     throw new NamespaceException(Reason.INVALID_ARGUMENT, "extents must directly follow their file");
@@ -241,16 +243,12 @@ final class PatchWriter {
                         .withCreator(AUTHOR));
     }
 
-    /** Removes a tree. An identity cannot use the trash, and removes it entry by entry. */
     private void remove(EntryKey at) {
         if (permissions == null) {
             remover.remove(at, false);
-            return;
+        } else {
+            EntryRemover.removeAsIdentity(changes, mount, at, this::beforeMutation);
         }
-        EntryRemover.walk(reads, reads.requireDentry(at.parent(), at.name()), _ -> true, entry -> {
-            beforeMutation();
-            checked(EntryRemover.deletion(mount, entry));
-        });
     }
 
     private long createFile(EntryKey at, PatchEdit edit) {

@@ -45,7 +45,7 @@ public record PatchRecord(long directory, long attempt, int batches, Usage stage
                     .bytes(edit.target().getBytes(UTF_8))
                     .u32(edit.mode()).varint(uid == null ? 0 : Integer.toUnsignedLong(uid) + 1).u64(edit.mtimeNs())
                     .varint(edit.content().size()).bytes(ContentRecord.withExtentsOf(edit.content()).encode());
-            if (edit.kind().isOfAttributes()) {
+            if (hasGroupAndValue(edit.kind())) {
                 out.u32(edit.gid()).bytes(edit.value());
             }
         }
@@ -66,10 +66,14 @@ public record PatchRecord(long directory, long attempt, int batches, Usage stage
             long size = in.varint();
             ContentRecord content = ContentRecord.decode(in.bytes());
             edits.add(new PatchEdit(kind, path, target, mode, uid == 0 ? null : (int) (uid - 1), mtimeNs,
-                    content.toContent(size, content.extents()), kind.isOfAttributes() ? in.u32() : 0,
-                    kind.isOfAttributes() ? in.bytes() : new byte[0]));
+                    content.toContent(size, content.extents()), hasGroupAndValue(kind) ? in.u32() : 0,
+                    hasGroupAndValue(kind) ? in.bytes() : new byte[0]));
         }
         ValueHeader.end(in, version);
         return edits;
+    }
+
+    private static boolean hasGroupAndValue(PatchEdit.Kind kind) {
+        return kind.isOfAttributes() || kind.isOfJob();
     }
 }

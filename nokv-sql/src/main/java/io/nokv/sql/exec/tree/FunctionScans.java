@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotSchedule;
 import io.nokv.fsmeta.api.User;
 import io.nokv.sql.api.Topology;
+import io.nokv.sql.catalog.SystemColumnList;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.error.SqlState;
@@ -104,6 +105,8 @@ public final class FunctionScans {
                     case TABLE_USAGE -> new Located("", Source.of(List.of(TableLimitFunctions.usage(x, a))));
                     case SET_TABLE_LIMIT -> effect(x, () -> TableLimitFunctions.setLimit(x, a));
                     case TABLE_RANGES -> new Located("", Source.of(TableRanges.of(x, a)));
+                    case SYSTEM_COLUMNS -> new Located("", Source.of(SystemColumnList
+                            .of(String.valueOf(a[0]).toLowerCase(Locale.ROOT)).stream().map(each -> each.label()).toList()));
                     case ACQUIRE_LEASE -> effect(x, () -> LeaseFunctions.acquire(x, a));
                     case RENEW_LEASE -> effect(x, () -> LeaseFunctions.renew(x, a));
                     case END_LEASE -> effect(x, () -> LeaseFunctions.end(x, a));

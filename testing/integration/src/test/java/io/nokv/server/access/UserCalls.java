@@ -132,6 +132,7 @@ final class UserCalls {
             entry("table_ranges", List.of("SELECT * FROM TABLE_RANGES('files', 3, :directoryPath, snapshot => :past)",
                     "SELECT * FROM TABLE_RANGES('files', 4)", "SELECT * FROM TABLE_RANGES('entries', 4)",
                     "SELECT * FROM TABLE_RANGES('xattrs', 4)", "SELECT * FROM TABLE_RANGES('secret0', 2)")),
+            entry("system_columns", List.of("SELECT * FROM SYSTEM_COLUMNS('files')")),
             entry("acquire_lease",
                     List.of("SELECT e.holder FROM ACQUIRE_LEASE(60, 'a') a, LATERAL END_LEASE(a.mount, a.lease) e")),
             entry("renew_lease", List.of("SELECT holder FROM RENEW_LEASE(:mount, :past)")),
