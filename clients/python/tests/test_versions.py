@@ -265,13 +265,17 @@ class VersionTest(MountCase):
             self.client.snapshot("/ds", f"closed{index}", fixed=True)
             self.assertRaisesRegex(PermissionError, f"cannot read ./{path} ", self.download, Version.of_label("/ds", f"closed{index}", client))
 
-    def test_a_publication_warns_that_private_modes_protect_nothing(self):
+    def test_a_private_entry_among_shared_files_stops_a_publication(self):
         self.client.set_option("private_files", True)
         self.download(self.v1)
         (self.folder / "keys").mkdir(0o700)
         (self.folder / "token").touch(0o600)
-        self.assertWarnsRegex(UserWarning, "private mode: keys, token;", self.v1.publish, self.folder)
-        self.assertWarnsRegex(UserWarning, "private mode: a, new;", self.v1.publish_edits, dict.fromkeys(["a", "new"], self.folder / "token"))
+        self.assertRaisesRegex(ValueError, "private mode: keys, token;", self.v1.publish, self.folder)
+        self.assertRaisesRegex(ValueError, "private mode: a, new;", self.v1.publish_edits, dict.fromkeys(["a", "new"], self.folder / "token"))
+        for path in self.folder.rglob("*"):
+            if not path.is_symlink():
+                path.chmod(path.stat().st_mode & 0o700)
+        self.assertEqual("private", self.v1.publish(self.folder, label="private").label)
 
     def test_bad_input_publishes_nothing(self):
         labels = self.client.snapshots()

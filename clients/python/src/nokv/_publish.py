@@ -7,7 +7,6 @@ import hashlib
 import pathlib
 import threading
 import time
-import warnings
 from dataclasses import replace
 from typing import Iterable, Mapping
 
@@ -103,9 +102,11 @@ class Publication:
         removals = [PatchEdit("remove", path) for path in sorted(gone) if path.rpartition("/")[0] not in gone]
         self._add(edit for edit in removals if edit.path in tree)
         changed = sorted(path for path, item in tree.items() if item != parent.get(path) and path not in moves)
-        if private := [path for path in changed if tree[path].kind != "l" and _modes.of_copy(tree[path].mode, self._client) is not None]:
-            warnings.warn(f"everybody who may read the dataset can read these entries, despite their private mode: {_folders.sample(private)}; "
-                          "to keep an entry private, list it in .nokvignore, or leave it out of the edits", stacklevel=4)
+        private = [path for path in changed if tree[path].kind != "l" and _modes.of_copy(tree[path].mode, self._client) is not None]
+        # A private mode among shared files marks a secret. On all files, it is only the user's umask.
+        if private and any(item.is_file and item.mode & 0o077 for item in tree.values()):
+            raise ValueError(f"everybody who may read the dataset could read these entries, despite their private mode: {_folders.sample(private)}; "
+                             "list them in .nokvignore, leave them out of the edits, or share them with chmod go+rX")
         self._add(PatchEdit("make_directory", path, mode=tree[path].mode) if tree[path].kind == "d"
                   else PatchEdit("make_symlink", path, tree[path].target, 0o777) for path in changed if not tree[path].is_file)
         self._add(PatchEdit("rename", old, self._prefix + new) for new, old in sorted(moves.items()))

@@ -285,7 +285,8 @@ class Version:
             old = tree.get(path)
             if (old and old.kind == "d") or any(tree.setdefault(above, Item("d", mode=0o755)).kind != "d" for above in _folders.ancestors(path)):
                 raise ValueError(f"cannot write {path}: it is a directory, or is below a file; remove that entry in the same edits")
-            mode = old.mode if old and old.is_file else 0o644
+            # A replaced file keeps its stored mode. This one only says whether the new bytes are private.
+            mode = 0o755 if old and old.kind == "x" else 0o644
             if not isinstance(data, bytes) and _modes.of_copy(data.stat().st_mode, self.client) is not None:
                 mode &= 0o700
             tree[path] = Item.of_file(len(data) if isinstance(data, bytes) else data.stat().st_size, mode)

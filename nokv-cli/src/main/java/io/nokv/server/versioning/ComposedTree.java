@@ -72,6 +72,11 @@ final class ComposedTree extends FileTree {
     }
 
     @Override
+    boolean isLocal(String path) {
+        return source(path).isLocal(path);
+    }
+
+    @Override
     boolean hasListedStamp(String path) throws IOException {
         return source(path).hasListedStamp(path);
     }

@@ -42,6 +42,11 @@ public abstract class FileTree {
 
     abstract InputStream open(String path) throws IOException;
 
+    /** Returns whether an entry, and so its mode, comes from a local file system. */
+    boolean isLocal(String path) {
+        return false;
+    }
+
     /** Returns whether a file still has the stamp of the listing. */
     abstract boolean hasListedStamp(String path) throws IOException;
 

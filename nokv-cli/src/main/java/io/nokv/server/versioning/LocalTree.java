@@ -407,6 +407,11 @@ public final class LocalTree extends FileTree {
     }
 
     @Override
+    boolean isLocal(String path) {
+        return true;
+    }
+
+    @Override
     boolean hasListedStamp(String path) throws IOException {
         return Status.of(top.resolve(path)).stamp() == item(path).stamp();
     }

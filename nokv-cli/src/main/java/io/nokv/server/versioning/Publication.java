@@ -38,8 +38,8 @@ final class Publication {
     /** The estimate before the upload, and the result after it. */
     private Report report;
 
-    /** Checks the limits of a plan. */
-    Publication(Dataset dataset, PushLoop.Planned planned, Transfers transfers) {
+    /** Checks the limits of a plan, and that it exposes no private entry. */
+    Publication(Dataset dataset, PushLoop.Planned planned, Transfers transfers) throws IOException {
         this.dataset = dataset;
         this.namespace = dataset.namespace();
         this.planned = planned;
@@ -54,8 +54,8 @@ final class Publication {
         if (planned.isBaseLive()) {
             PushLimits.checkQuotas(dataset, plan);
         }
+        checkPrivateEntries();
         warnOfWiderModes();
-        warnOfPrivateFiles();
     }
 
     Report report() {
@@ -121,21 +121,32 @@ final class Publication {
         return version;
     }
 
-    /** Names the files and directories that a private mode would protect outside a dataset. */
-    private void warnOfPrivateFiles() {
+    /** A published entry is shared whatever its mode. A private mode among shared files marks a secret; on all files, it is only the user's umask. */
+    private void checkPrivateEntries() throws IOException {
+        FileTree folder = plan.folder;
         Stream<String> newDirectories = plan.affected.stream()
-                .filter(path -> Item.isDirectory(plan.folder.items.get(path)) && plan.predecessor(path) == null);
-        Set<String> entries = Stream.concat(plan.writes.stream(), newDirectories)
-                .filter(path -> Creator.isPrivateMode(plan.folder.item(path).mode()))
+                .filter(path -> Item.isDirectory(folder.items.get(path)) && plan.predecessor(path) == null);
+        Stream<String> newBytes = plan.writes.stream()
+                .filter(path -> !Item.areSame(folder.item(path), plan.stored.items.get(path)));
+        Set<String> entries = Stream.concat(newBytes, newDirectories)
+                .filter(path -> folder.isLocal(path) && Creator.isPrivateMode(folder.item(path).mode()))
                 .collect(Collectors.toCollection(TreeSet::new));
-        if (plan.stored.directory == 0 && !plan.folder.isOneFile && Creator.isPrivateMode(plan.folder.topMode)) {
+        boolean isAmongShared = !entries.isEmpty() && folder.items.entrySet().stream()
+                .anyMatch(entry -> entry.getValue().isFile() && folder.isLocal(entry.getKey())
+                        && !Creator.isPrivateMode(entry.getValue().mode()));
+        if (!isAmongShared && plan.isFirst && !folder.isOneFile && Creator.isPrivateMode(folder.topMode)) {
             entries.add(".");
         }
-        if (!entries.isEmpty() && namespace.mount(dataset.mount()).has(MountOption.PRIVATE_FILES)) {
-            transfers.listener.warn(WarningCode.EXPOSED_DATA,
-                    "everybody who may read the dataset can read these entries, despite their private mode: "
-                            + Report.sample(entries) + "; to keep an entry private, list it in .nokvignore");
+        if (entries.isEmpty() || !(isAmongShared || plan.isFirst)
+                || !namespace.mount(dataset.mount()).has(MountOption.PRIVATE_FILES)) {
+            return;
         }
+        String fact = "everybody who may read the dataset could read these entries, despite their private mode: "
+                + Report.sample(entries);
+        if (isAmongShared) {
+            throw new IOException(fact + "; list them in .nokvignore, or share them with chmod go+rX");
+        }
+        transfers.listener.confirmSharing(fact);
     }
 
     /** A stored file keeps its mode, which can let others read bytes that are private in the folder. */

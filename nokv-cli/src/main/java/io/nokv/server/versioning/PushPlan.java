@@ -27,6 +27,8 @@ final class PushPlan {
 
     final FileTree folder;
     final StoredTree stored;
+    /** Whether the folder was never pushed or pulled, and the stored tree is empty. */
+    final boolean isFirst;
     /** The edits that precede those of the files' contents. */
     final List<PatchEdit> structure = new ArrayList<>();
     /** The files that get a content or a mode. */
@@ -49,6 +51,7 @@ final class PushPlan {
     PushPlan(FileTree folder, StoredTree stored, NavigableMap<String, Item> base, Transfers.Listener listener) {
         this.folder = folder;
         this.stored = stored;
+        this.isFirst = base.isEmpty() && stored.items.isEmpty();
         this.affected = RelativePaths.differing(stored.items, folder.items);
         findRenamedDirectories(base);
         Map<String, String> renamedFiles = findRenamedFiles(base);

@@ -28,6 +28,11 @@ public final class Transfers {
         default void warn(WarningCode code, String text) {
             notice("warning: " + text);
         }
+
+        /** Returns only if the user agrees to publish a folder that is private throughout. */
+        default void confirmSharing(String fact) throws IOException {
+            throw new IOException(fact);
+        }
     }
 
     /** The work on one path. */

@@ -55,6 +55,7 @@ final class FolderDatabase implements AutoCloseable, Transfers.Listener {
     /** The names of the calls of the last command. */
     final List<String> calls = Collections.synchronizedList(new ArrayList<>());
     final Path blobs;
+    boolean confirmsSharing;
     Step step = _ -> {};
     Runnable afterRead = () -> {};
     LongFunction<SharedSyncs> syncs = SharedSyncs::forFiles;
@@ -198,6 +199,13 @@ final class FolderDatabase implements AutoCloseable, Transfers.Listener {
             step.run(phase);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void confirmSharing(String fact) throws IOException {
+        if (!confirmsSharing) {
+            Transfers.Listener.super.confirmSharing(fact);
         }
     }
 

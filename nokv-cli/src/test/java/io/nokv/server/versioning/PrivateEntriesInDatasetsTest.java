@@ -5,6 +5,7 @@ import static io.nokv.server.versioning.FolderDatabase.MOUNT;
 import static io.nokv.server.versioning.Folders.read;
 import static io.nokv.server.versioning.Folders.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.nokv.fsmeta.api.Change;
@@ -76,14 +77,38 @@ class PrivateEntriesInDatasetsTest {
         }
     }
 
-    @Test
-    void aPushWarnsThatItSharesAPrivateFolder() throws IOException {
-        for (Path directory : List.of(ofAda, ofAda.resolve("d"))) {
-            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-        }
+    @ParameterizedTest
+    @ValueSource(strings = {".env", "keys"})
+    void aPrivateEntryAmongSharedFilesStopsAPushBeforeItsUpload(String name) throws IOException {
         db.push(ofAda, "v1");
-        assertContains("despite their private mode: ., d;", db.notices.toString());
+        write(ofAda, name.equals("keys") ? "keys/token" : name, "secret");
+        chmod(name, "rwx------");
+        assertContains("private mode: " + name + ";",
+                assertThrows(IOException.class, () -> db.push(ofAda, "v2", true)).getMessage());
+        assertFalse(db.calls.contains("stagePatch"), db.calls::toString);
+        write(ofAda, ".nokvignore", name);
+        db.push(ofAda, "v2");
+        db.user = "ben";
+        db.pull(ofBen, "v2", Policy.FAIL);
+        assertFalse(Files.exists(ofBen.resolve(name)));
+    }
+
+    private void chmod(String path, String mode) throws IOException {
+        Files.setPosixFilePermissions(ofAda.resolve(path), PosixFilePermissions.fromString(mode));
+    }
+
+    @Test
+    void aFolderThatIsPrivateThroughoutNeedsOneConfirmation() throws IOException {
+        for (String path : List.of("", "d", "d/a")) {
+            chmod(path, "rwx------");
+        }
+        assertContains("private mode: ., d, d/a",
+                assertThrows(IOException.class, () -> db.push(ofAda, "v1")).getMessage());
+        db.confirmsSharing = true;
+        db.push(ofAda, "v1");
+        db.confirmsSharing = false;
         write(ofAda, "b", "text");
+        chmod("b", "rw-------");
         db.push(ofAda, "v2");
         assertEquals(List.of(), db.notices);
         db.user = "ben";

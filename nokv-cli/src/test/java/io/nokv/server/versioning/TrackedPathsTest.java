@@ -96,7 +96,7 @@ class TrackedPathsTest {
     }
 
     @Test
-    void aTrackedFileWarnsOnlyOfItsOwnPrivateMode() throws IOException {
+    void onlyItsOwnPrivateModeMakesATrackedFileNeedAConfirmation() throws IOException {
         write(repo.directory(), "models/open.pt", "open");
         write(repo.directory(), "models/closed.pt", "closed");
         Files.setAttribute(repo.file("models"), "unix:mode", 0700);
@@ -104,7 +104,17 @@ class TrackedPathsTest {
         Files.setAttribute(repo.file("models/closed.pt"), "unix:mode", 0600);
         String notices = repo.ok("track models/open.pt").err();
         assertFalse(notices.contains("private mode"), notices);
-        assertContains("despite their private mode: closed.pt;", repo.ok("track models/closed.pt").err());
+        repo.fails(2, "despite their private mode: closed.pt;", "track models/closed.pt");
+        repo.ok("track models/closed.pt --accept");
+    }
+
+    @Test
+    void aMistypedLabelOfATrackedDatasetIsNotCreated() throws IOException {
+        commit("v1", "good.png", "good");
+        commit("v2", "more.png", "more");
+        repo.fails(1, "has no version called V1; its labels are v2, v1",
+                "track copy /datasets/data --label V1 --accept");
+        assertFalse(repo.ok("snapshot list").out().contains("V1"));
     }
 
     @Test

@@ -83,7 +83,7 @@ abstract class FolderCommand implements Callable<Integer> {
     @Nullable
     Path state;
 
-    @Option(names = "--accept", description = "Accepts a symlink in place of a tracked folder, or the host and the dataset that a folder's target names, without a prompt.")
+    @Option(names = "--accept", description = "Accepts, without a prompt, a symlink in place of a tracked folder, the host and the dataset that a folder's target names, or the sharing of a private folder.")
     boolean accept;
 
     @Mixin
@@ -103,7 +103,7 @@ abstract class FolderCommand implements Callable<Integer> {
     FolderCommand(Terminal terminal, String verb) {
         this.terminal = terminal;
         this.verb = verb;
-        this.progress = new TransferProgress(terminal, verb + "ing");
+        this.progress = new TransferProgress(terminal, verb + "ing", () -> accept || dryRun);
     }
 
     abstract List<Outcome> transfer(Transfers transfers) throws IOException;

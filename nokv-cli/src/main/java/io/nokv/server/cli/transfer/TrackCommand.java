@@ -57,7 +57,7 @@ public final class TrackCommand implements Callable<Integer> {
     @Option(names = {"-m", "--message"}, paramLabel = "TEXT", description = "A description of the first version.")
     private String message = "";
 
-    @Option(names = "--accept", description = "Tracks an existing dataset without a prompt. Its live directory then has the last push of any branch.")
+    @Option(names = "--accept", description = "Shares a private folder, or tracks an existing dataset, without a prompt. Its live directory then has the last push of any branch.")
     private boolean accept;
 
     @Mixin
@@ -72,7 +72,7 @@ public final class TrackCommand implements Callable<Integer> {
 
     public TrackCommand(Terminal terminal) {
         this.terminal = terminal;
-        this.progress = new TransferProgress(terminal, "tracking");
+        this.progress = new TransferProgress(terminal, "tracking", () -> accept);
         this.transfers = new Transfers(TrackedSession.DEFAULT_THREADS, progress);
     }
 
@@ -245,10 +245,16 @@ public final class TrackCommand implements Callable<Integer> {
             throws IOException {
         // This also proves that the project has the folder's database.
         TreeRef recorded = target == null ? null : target.resolve(dataset);
-        confirmTracking(dataset);
-        SnapshotInfo found = dataset.versions().stream().filter(one -> label != null
+        List<SnapshotInfo> versions = dataset.versions();
+        SnapshotInfo found = versions.stream().filter(one -> label != null
                 ? one.label().equals(label)
                 : recorded != null && one.readVersion() == recorded.version()).findFirst().orElse(null);
+        if (found == null && label != null && !versions.isEmpty()) {
+            throw new IOException(dataset.path() + " has no version called " + label + "; its labels are "
+                    + Report.sample(versions.stream().map(SnapshotInfo::label).toList())
+                    + ". To label its live directory, run nokv snapshot create --fixed");
+        }
+        confirmTracking(dataset);
         if (found == null && label != null) {
             return dataset.label(first);
         }

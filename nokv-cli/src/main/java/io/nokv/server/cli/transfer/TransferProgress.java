@@ -8,6 +8,7 @@ import io.nokv.server.log.Amounts;
 import io.nokv.server.versioning.Transfers;
 import io.nokv.sqlline.ControlCharacters;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The progress and the notices of a command that transfers files. Thread-safe. */
@@ -16,11 +17,18 @@ final class TransferProgress implements Transfers.Listener {
 
     private final Terminal terminal;
     private final String activity;
+    private final BooleanSupplier acceptsSharing;
     private volatile Phase phase = new Phase("starting", 0, new LongAdder());
     private @Nullable StatusLine line;
 
     /** @param activity a word such as "pushing" */
     TransferProgress(Terminal terminal, String activity) {
+        this(terminal, activity, () -> false);
+    }
+
+    /** @param acceptsSharing whether an option has answered the prompt of {@link #confirmSharing} */
+    TransferProgress(Terminal terminal, String activity, BooleanSupplier acceptsSharing) {
+        this.acceptsSharing = acceptsSharing;
         this.terminal = terminal;
         this.activity = activity;
     }
@@ -58,6 +66,14 @@ final class TransferProgress implements Transfers.Listener {
             throw new CommandFailure(ExitCode.USAGE, ControlCharacters.escape(fact) + "; " + remedy);
         }
         line = wasShown ? new StatusLine(terminal, this::status) : null;
+    }
+
+    @Override
+    public void confirmSharing(String fact) {
+        if (!acceptsSharing.getAsBoolean()) {
+            confirm(fact, "Publish them, now and in later pushes?",
+                    "to publish them, now and in later pushes, pass --accept");
+        }
     }
 
     private String status() {
