@@ -195,6 +195,7 @@ file_systems_are_built() {
 
 # True if the benchmark with these arguments runs HDFS or JuiceFS, which are among the default targets of `namespace`.
 needs_file_systems() {
+  [ "${1:-}" != job-commit ] || return 0
   [ "${1:-}" = namespace ] || return 1
   case " $* " in
     *" --help "* | *" -h "* | *" --address"*) return 1 ;;

@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>nokv-benchmark-file-systems</artifactId>
-  <description>The HDFS NameNode and JuiceFS as targets of the namespace benchmark. Built only with -Dfile-systems.</description>
+  <description>The HDFS NameNode and JuiceFS as targets of the benchmarks. Built only with -Dfile-systems.</description>
 
   <properties>
     <commons-logging.version>1.4.0</commons-logging.version>
@@ -23,6 +23,7 @@
       <groupId>io.nokv</groupId><artifactId>nokv-benchmark</artifactId><version>${project.version}</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency><groupId>io.nokv</groupId><artifactId>nokv-hadoop</artifactId><version>${project.version}</version></dependency>
     <!-- The shaded jars of Hadoop. The last one contains the NameNode. -->
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId><version>${hadoop.version}</version></dependency>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-runtime</artifactId><version>${hadoop.version}</version></dependency>

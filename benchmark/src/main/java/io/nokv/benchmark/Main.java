@@ -14,6 +14,7 @@ import io.nokv.benchmark.namespace.WarmUp;
 import io.nokv.benchmark.raft.RaftBenchmark;
 import io.nokv.benchmark.scale.ClusterBenchmark;
 import io.nokv.benchmark.scale.ScaleBenchmark;
+import io.nokv.benchmark.spark.JobCommitBenchmark;
 import io.nokv.benchmark.spark.SparkBenchmark;
 import io.nokv.benchmark.sql.ClaimsBenchmark;
 import io.nokv.benchmark.sql.ColdBenchmark;
@@ -38,7 +39,7 @@ import picocli.CommandLine.Command;
         BulkFetch.class, ClaimsBenchmark.class, ClusterBenchmark.class, ColdBenchmark.class,
         DatasetsBenchmark.class, EngineBenchmark.class, FilesBenchmark.class, FollowBenchmark.class,
         ImportBenchmark.class,
-        JmhBenchmark.class,
+        JmhBenchmark.class, JobCommitBenchmark.class,
         LargeTreeBenchmark.class, LoadBenchmark.class,
         RaftBenchmark.class,
         ReleaseComparison.class, RightsBenchmark.class, ScaleBenchmark.class, SparkBenchmark.class, SqlBenchmark.class,

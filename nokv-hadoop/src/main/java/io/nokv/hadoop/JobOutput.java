@@ -74,10 +74,9 @@ public final class JobOutput implements Closeable {
         JobOutput opened = null;
         try {
             fileSystem.initialize(output.toUri(), configuration);
-            opened = HadoopErrors.call(output,
-                    () -> fileSystem.namespace().storageFormat().active() < FormatFeature.JOB_PATCHES.format()
-                            ? null
-                            : new JobOutput(fileSystem, output));
+            if (HadoopErrors.call(output, () -> fileSystem.namespace().storageFormat().active()) >= FormatFeature.JOB_PATCHES.format()) {
+                opened = HadoopErrors.call(output, () -> new JobOutput(fileSystem, output));
+            }
             return opened;
         } finally {
             if (opened == null) {
@@ -165,7 +164,8 @@ public final class JobOutput implements Closeable {
     public long commit(Collection<byte[]> tasks, Configuration options) throws IOException {
         SortedMap<String, List<PatchEdit>> files = new TreeMap<>();
         for (byte[] task : tasks) {
-            TaskFiles.decode(task).forEach(edit -> files.computeIfAbsent(edit.path(), path -> new ArrayList<>(1)).add(edit));
+            TaskFiles.decode(task)
+                    .forEach(edit -> files.computeIfAbsent(edit.path(), path -> new ArrayList<>(1)).add(edit));
         }
         String label = options.get(LABEL, "");
         return HadoopErrors.call(output, () -> {
@@ -201,7 +201,8 @@ public final class JobOutput implements Closeable {
             edits.add(edit(PatchEdit.Kind.REQUIRE_EMPTY, base.below, 0, Content.none(0)));
         }
         int directoryMode = FsPermission.getDirDefault().applyUMask(umask).toShort() | 0300;
-        directories.forEach(path -> edits.add(edit(PatchEdit.Kind.ENSURE_DIRECTORY, path, directoryMode, Content.none(0))));
+        directories.forEach(
+                path -> edits.add(edit(PatchEdit.Kind.ENSURE_DIRECTORY, path, directoryMode, Content.none(0))));
         pruned.forEach(path -> edits.add(edit(PatchEdit.Kind.PRUNE, join(base.below, path), 0, Content.none(0))));
         int mode = FsPermission.getFileDefault().applyUMask(umask).toShort();
         for (Map.Entry<String, List<PatchEdit>> file : files.entrySet()) {

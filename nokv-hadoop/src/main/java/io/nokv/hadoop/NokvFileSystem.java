@@ -389,7 +389,9 @@ public final class NokvFileSystem extends FileSystem {
     public boolean delete(Path path, boolean recursive) throws IOException {
         statistics.incrementWriteOps(1);
         TaskFiles.Place staged = TaskFiles.find(path);
-        return staged != null ? staged.discard() : HadoopErrors.call(path, () -> changes.delete(resolve(path), recursive));
+        return staged != null
+                ? staged.discard()
+                : HadoopErrors.call(path, () -> changes.delete(resolve(path), recursive));
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.hadoop.fs.FileStatus;
@@ -33,7 +34,8 @@ final class TaskFiles {
     static final String EDITS = "user.nokv.edits";
 
     private static final String PREFIX = "/_nokv-task-";
-    private static final Pattern PATH = Pattern.compile(PREFIX + "([0-9a-f-]{36})-(\\d{1,18})(?:/(.+))?$", Pattern.DOTALL);
+    private static final Pattern PATH = Pattern.compile(PREFIX + "([0-9a-f-]{36})-(\\d{1,18})(?:/(.+))?$",
+            Pattern.DOTALL);
     private static final Map<String, TaskFiles> OPEN = new ConcurrentHashMap<>();
 
     /**
@@ -137,7 +139,8 @@ final class TaskFiles {
             edits.addAll(PatchEdit.file(each.getKey(), 0, 0, content));
         }
         blobsOf(edits).forEach(
-                blobs -> contents.namespace().contents().renewUploads(contents.mount(), blobs, Uploads.MAX_LEASE_MILLIS));
+                blobs -> contents.namespace().contents().renewUploads(contents.mount(), blobs,
+                        Uploads.MAX_LEASE_MILLIS));
         outputs.values().forEach(output -> output.end(true));
         return StagePatchRequest.newBuilder().addAllEdits(WirePatches.steps(edits)).build().toByteArray();
     }
@@ -160,7 +163,7 @@ final class TaskFiles {
         /** The bytes so far, while they may still become inline data. */
         private @Nullable ByteArrayOutputStream head = new ByteArrayOutputStream();
         private @Nullable StagedContent staged;
-        private volatile long size;
+        private final AtomicLong size = new AtomicLong();
         private volatile @Nullable Content content;
 
         Output(Path path) {
@@ -168,7 +171,7 @@ final class TaskFiles {
         }
 
         long size() {
-            return size;
+            return size.get();
         }
 
         @Override
@@ -183,7 +186,7 @@ final class TaskFiles {
             } else {
                 HadoopErrors.run(path, () -> upload().write(bytes, offset, length));
             }
-            size += length;
+            size.addAndGet(length);
         }
 
         private StagedContent upload() throws IOException {

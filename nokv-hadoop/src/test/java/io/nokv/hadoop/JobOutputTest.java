@@ -52,7 +52,8 @@ class JobOutputTest {
         database.createMount(MOUNT);
         assertTrue(database.client().mount(MOUNT).has(MountOption.PRIVATE_FILES));
         database.execute(MOUNT, "CREATE USER ada PASSWORD 'secret'", "CREATE USER ben PASSWORD 'secret'",
-                "CREATE USER cy PASSWORD 'secret'", "CREATE USER uma PASSWORD 'secret'", "ALTER USER uma UID 1000 GID 1000",
+                "CREATE USER cy PASSWORD 'secret'", "CREATE USER uma PASSWORD 'secret'",
+                "ALTER USER uma UID 1000 GID 1000",
                 "INSERT INTO files (path, type, mode) VALUES ('/team', 'DIRECTORY', 511), ('/own', 'DIRECTORY', 493)",
                 "GRANT ALL ON DIRECTORY '/team' TO ada, ben, uma", "GRANT ALL ON DIRECTORY '/own' TO ada");
     }

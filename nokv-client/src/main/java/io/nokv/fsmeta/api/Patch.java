@@ -20,7 +20,8 @@ public record Patch(long directory, long id, long attempt, long baseVersion, Com
     public static final int MAX_BATCH_BYTES = 1_000_000;
 
     /** Creates the patch of a push. */
-    public Patch(long directory, long id, long attempt, long baseVersion, CommitLabel label, @Nullable Lineage lineage) {
+    public Patch(long directory, long id, long attempt, long baseVersion, CommitLabel label,
+            @Nullable Lineage lineage) {
         this(directory, id, attempt, baseVersion, label, lineage, false);
     }
 

@@ -44,7 +44,8 @@ public record PatchEdit(Kind kind, String path, String target, int mode, @Nullab
 
         /** The kinds in the order of their stored and transmitted numbers, which start at 1. */
         public static final List<Kind> BY_NUMBER = List.of(REMOVE, RENAME, MAKE_DIRECTORY, MAKE_SYMLINK, PUT_FILE,
-                ADD_EXTENTS, SET_MODE, SET_XATTR, REMOVE_XATTR, SET_OWNER, ENSURE_DIRECTORY, ADD_FILE, PRUNE, REQUIRE_EMPTY);
+                ADD_EXTENTS, SET_MODE, SET_XATTR, REMOVE_XATTR, SET_OWNER, ENSURE_DIRECTORY, ADD_FILE, PRUNE,
+                REQUIRE_EMPTY);
 
         public int number() {
             return BY_NUMBER.indexOf(this) + 1;

@@ -21,6 +21,7 @@ final class ClosedFiles {
     }
 
     boolean contains(String mount, Attributes state) {
-        return state.mayBeClosedTo(login) && byMount.computeIfAbsent(mount, _ -> all.closedFiles(mount, version, login)).test(state);
+        return state.mayBeClosedTo(login)
+                && byMount.computeIfAbsent(mount, _ -> all.closedFiles(mount, version, login)).test(state);
     }
 }

@@ -140,7 +140,8 @@ final class LabelledContents {
                         ? other.labelledInodes(mount, false)
                         : null;
                 isReadable[0] = (isCovered == null || isCovered.test(inode))
-                        && new ReadableFiles(other, mount, rights, null, rights.closedFilesAt(version)).has(inode, content);
+                        && new ReadableFiles(other, mount, rights, null, rights.closedFilesAt(version)).has(inode,
+                                content);
             }
         });
         return isReadable[0];

@@ -236,7 +236,8 @@ final class KernelMount implements AutoCloseable {
         // The program receives only the errno, so the log has the cause.
         if (e instanceof MissingBytesException
                 || (errno == Errno.EPERM
-                        && (opcode == Protocol.SETXATTR || String.valueOf(e.getMessage()).contains(Creator.PRIVACY_REMEDY)))) {
+                        && (opcode == Protocol.SETXATTR
+                                || String.valueOf(e.getMessage()).contains(Creator.PRIVACY_REMEDY)))) {
             LOG.log(Level.WARNING, e.getMessage());
         } else if (errno == Errno.EIO && !(e instanceof Errno.Refusal)) {
             LOG.log(Level.WARNING, "request " + Protocol.name(opcode) + " failed", e);

@@ -87,7 +87,8 @@ final class Node {
                 ? a
                 : new Attributes(inode, a.type(), a.mode(), a.uid(), a.gid(), removed ? 0 : a.linkCount(),
                         Math.max(a.size(), pendingEnd), a.rdev(), a.atimeNs(), isWritten ? pendingTimeNs : a.mtimeNs(),
-                        isWritten ? pendingTimeNs : a.ctimeNs(), a.createdNs(), a.version(), a.target(), a.facts(), a.creator());
+                        isWritten ? pendingTimeNs : a.ctimeNs(), a.createdNs(), a.version(), a.target(), a.facts(),
+                        a.creator());
     }
 
     /** Caches attributes from the server unless newer ones have overtaken them. A restore can bring a removed inode back. */

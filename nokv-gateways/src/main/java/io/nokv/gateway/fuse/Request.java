@@ -232,7 +232,8 @@ final class Request {
         out.putInt((int) Math.floorMod(a.atimeNs(), SECOND)).putInt((int) Math.floorMod(a.mtimeNs(), SECOND))
                 .putInt((int) Math.floorMod(a.ctimeNs(), SECOND));
         ShownOwners.Shown shown = shown(a);
-        out.putInt(typeBits(a.type()) | shown.mode()).putInt((int) a.linkCount()).putInt(shown.uid()).putInt(shown.gid());
+        out.putInt(typeBits(a.type()) | shown.mode()).putInt((int) a.linkCount()).putInt(shown.uid())
+                .putInt(shown.gid());
         out.putInt((int) a.rdev()).putInt(BLOCK_BYTES).putInt(0);
     }
 

@@ -46,7 +46,8 @@ record SharedMemoryFiles(Namespace namespace, String mount, Inodes inodes, FileD
         byte[] database = Arrays.copyOf(name.bytes(), name.length() - SUFFIX.length());
         byte[] log = name.bytes().clone();
         System.arraycopy(new byte[]{'w', 'a', 'l'}, 0, log, database.length + 1, 3);
-        file.companions = namespace.batchLookup(mount, node.entry().parent(), List.of(FileName.of(database), FileName.of(log)), 0)
+        file.companions = namespace
+                .batchLookup(mount, node.entry().parent(), List.of(FileName.of(database), FileName.of(log)), 0)
                 .stream().filter(Objects::nonNull).map(Entry::inode).toList();
         for (Node each : open(file.companions)) {
             inodes.attributes(each.inode());

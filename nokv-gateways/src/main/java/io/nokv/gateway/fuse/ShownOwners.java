@@ -103,7 +103,8 @@ final class ShownOwners {
         Creator creator = entry.creator();
         boolean hasCreator = creator.id() != Principals.NO_ID;
         // The kernel rejects writes to an inode whose owner has no mapping, so a rootless container cannot show another owner.
-        if (!users.maps(NOBODY) || (hasCreator ? creator.id() == login.id() : entry.uid() == users.stored(users.own()))) {
+        if (!users.maps(NOBODY)
+                || (hasCreator ? creator.id() == login.id() : entry.uid() == users.stored(users.own()))) {
             return users.own();
         }
         int uid = hasCreator ? accounts.computeIfAbsent(creator.name(), ShownOwners::findAccount) : entry.uid();

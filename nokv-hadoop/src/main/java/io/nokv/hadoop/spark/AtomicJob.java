@@ -172,7 +172,8 @@ final class AtomicJob extends FileCommitProtocol implements Serializable {
     public void setupTask(TaskAttemptContext context) {
         TaskContext task = TaskContext.get();
         attempt = new Attempt(
-                JobOutput.newTaskDirectory(new Path(path), MAX_INLINE_BYTES / (task == null ? 1 : task.numPartitions())),
+                JobOutput.newTaskDirectory(new Path(path),
+                        MAX_INLINE_BYTES / (task == null ? 1 : task.numPartitions())),
                 new OutsideFiles());
     }
 

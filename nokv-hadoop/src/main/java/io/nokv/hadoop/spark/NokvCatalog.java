@@ -108,7 +108,8 @@ public final class NokvCatalog implements StagingTableCatalog, SupportsNamespace
         }
         return new NokvTable(options, versions, nameOf(table), columns,
                 nameOf(table).isBuiltIn()
-                        ? inMount(table.namespace(), "describe table " + nameOf(table), List.of(), nameOf(table)::systemColumns)
+                        ? inMount(table.namespace(), "describe table " + nameOf(table), List.of(),
+                                nameOf(table)::systemColumns)
                         : List.of(),
                 asOf);
     }

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param asOf the version, label or time that the query names, or null
  */
 record NokvTable(CatalogOptions options, QueryVersions versions, TableName table, List<SqlColumn> described,
-        List<SqlColumn> systemColumns, @Nullable String asOf) implements SupportsRead, SupportsWrite, SupportsMetadataColumns {
+        List<SqlColumn> systemColumns,
+        @Nullable String asOf) implements SupportsRead, SupportsWrite, SupportsMetadataColumns {
     private record SystemColumn(String name, DataType dataType) implements MetadataColumn {}
 
     @Override

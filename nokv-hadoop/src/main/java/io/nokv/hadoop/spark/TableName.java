@@ -45,12 +45,14 @@ record TableName(String mount, String name) {
             return List.of();
         }
         List<String> types = Sql.rows(connection,
-                "SELECT " + names.stream().map(each -> "pg_typeof(t." + Sql.name(each) + ")::text").collect(joining(", "))
+                "SELECT "
+                        + names.stream().map(each -> "pg_typeof(t." + Sql.name(each) + ")::text").collect(joining(", "))
                         + " FROM (VALUES (1)) AS one (n) LEFT JOIN (SELECT "
                         + names.stream().map(Sql::name).collect(joining(", ")) + " FROM " + sql()
                         + " LIMIT 0) AS t ON TRUE")
                 .get(0);
-        return IntStream.range(0, names.size()).mapToObj(i -> SqlColumn.ofSql(names.get(i), types.get(i), false)).toList();
+        return IntStream.range(0, names.size()).mapToObj(i -> SqlColumn.ofSql(names.get(i), types.get(i), false))
+                .toList();
     }
 
     /** Returns a name that is equal for all spellings. */

@@ -12,9 +12,11 @@ import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.RetryPolicy;
+import io.nokv.testing.Await;
 import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,7 +28,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -39,11 +40,11 @@ import org.junit.jupiter.api.io.TempDir;
  * Two executors with speculation write one Parquet table in a cluster of three nodes, while the driver, an executor or a leader is killed. Each listing must
  * equal the table before or after a job. {@code -Dnokv.seconds=N} runs for that long.
  */
+@Tag(Tier.CLUSTER)
 @Tag(Tier.SLOW)
 class SparkFilesStormTest {
     private static final int TASKS = 4;
     private static final int ROWS_PER_FILE = 1_500;
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     /** The first attempt of one task is slow in some jobs, so that a speculative attempt overtakes it. */
     private static final String JOBS = """
             import concurrent.futures, time
@@ -66,7 +67,8 @@ class SparkFilesStormTest {
                 writer = rows.selectExpr("id", "rand() AS noise", f"array({str(days)[1:-1]})[int(id %% {len(days)})] AS day").write
                 writer = writer.mode("append" if mode == "APPEND" else "overwrite").option("partitionOverwriteMode", "dynamic" if mode == "DYNAMIC" else "static")
                 return concurrent.futures.ThreadPoolExecutor().submit(lambda: writer.partitionBy("day").parquet(table))
-            """.formatted(TASKS * ROWS_PER_FILE, TASKS);
+            """
+            .formatted(TASKS * ROWS_PER_FILE, TASKS);
 
     private enum Mode {
         APPEND, STATIC, DYNAMIC
@@ -98,7 +100,8 @@ class SparkFilesStormTest {
         admin = nokv.connectAdmin().withRetries(RetryPolicy.persistent(Duration.ofMinutes(2)));
         table = admin.apply(Change.create("default", EntryPath.of("/table"), NewInode.directory(0755)), null).entry()
                 .inode();
-        nokv.run("mount", "set-storage", "default", "--blob-store", directory.resolve("blobs").toString());
+        nokv.run("mount", "set-storage", "default", "--blob-store",
+                Files.createDirectory(directory.resolve("blobs")).toString());
         startDriver();
     }
 
@@ -156,10 +159,10 @@ class SparkFilesStormTest {
         AtomicBoolean isDone = new AtomicBoolean();
         CompletableFuture<Set<Set<Part>>> reader = CompletableFuture.supplyAsync(() -> {
             Set<Set<Part>> seen = new HashSet<>();
-            do {
+            Await.until("the end of the job", () -> {
                 seen.add(list());
-                LockSupport.parkNanos(POLL_NANOS);
-            } while (!isDone.get());
+                return isDone.get();
+            });
             return seen;
         }, task -> Thread.ofPlatform().daemon().start(task));
         long start = System.nanoTime();
@@ -189,7 +192,8 @@ class SparkFilesStormTest {
         if (fault != Fault.DRIVER || !after.equals(before)) {
             Set<Part> added = after.stream().filter(part -> !before.contains(part)).collect(Collectors.toSet());
             Part any = added.iterator().next();
-            Set<Part> expected = days.stream().map(day -> new Part(day, any.job, any.version)).collect(Collectors.toSet());
+            Set<Part> expected = days.stream().map(day -> new Part(day, any.job, any.version))
+                    .collect(Collectors.toSet());
             before.stream().filter(part -> mode == Mode.APPEND || (mode == Mode.DYNAMIC && !days.contains(part.day)))
                     .forEach(expected::add);
             assertEquals(expected, after);
@@ -211,7 +215,8 @@ class SparkFilesStormTest {
             String path = new String(item.key(), UTF_8);
             if (!path.equals("_SUCCESS")) {
                 assertTrue(path.matches("day=\\d/part-\\d{5}-.{36}.*parquet"), path);
-                files.merge(new Part(path.charAt(4) - '0', path.substring(17, 53), item.entry().attributes().version()), 1,
+                files.merge(new Part(path.charAt(4) - '0', path.substring(17, 53), item.entry().attributes().version()),
+                        1,
                         Integer::sum);
             }
         }

@@ -54,7 +54,7 @@ class SparkJobsTest {
                 .replace("localhost:8090", server.grpcAddress())
                 .replace("localhost:8432", server.postgresAddress())
                 .replace("sql.port  8432", "sql.port  " + server.postgresAddress().replaceFirst(".*:", ""))
-                
+
                 .replaceAll("/opt/nokv-hadoop-[\\d.]+-all\\.jar", PythonSession.hadoopJar().toString());
         return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL).matcher(page).results()
                 .map(block -> block.group(1).strip()).toList();

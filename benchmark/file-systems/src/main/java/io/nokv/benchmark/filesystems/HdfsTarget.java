@@ -34,6 +34,10 @@ public final class HdfsTarget implements Target {
         }
     }
 
+    DistributedFileSystem fileSystem() {
+        return fileSystem;
+    }
+
     @Override
     public String name() {
         return "hdfs";

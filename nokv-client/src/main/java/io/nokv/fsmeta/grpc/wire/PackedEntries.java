@@ -157,7 +157,9 @@ public final class PackedEntries {
         try {
             while (in.remaining() > 0) {
                 FileName name = FileName.read(in);
-                int number = entries.size() < page.getCreatorNumbersCount() ? page.getCreatorNumbers(entries.size()) : 0;
+                int number = entries.size() < page.getCreatorNumbersCount()
+                        ? page.getCreatorNumbers(entries.size())
+                        : 0;
                 last = readAttributes(in, facts, last, number == 0 ? Creator.NONE : creators.get(number - 1));
                 entries.add(new Entry(directory, name, last));
             }

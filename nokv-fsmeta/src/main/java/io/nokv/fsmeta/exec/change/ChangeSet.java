@@ -287,7 +287,8 @@ public final class ChangeSet {
     ClosedVersions closedVersions(NamespaceReads source) {
         long version = source.view.version();
         return closedVersions.computeIfAbsent(List.of(source.mount, version),
-                _ -> new ClosedVersions(shared.runner.latest(), shared.horizons, source.mountName, source.mount, version));
+                _ -> new ClosedVersions(shared.runner.latest(), shared.horizons, source.mountName, source.mount,
+                        version));
     }
 
     /** Frees the events and the rollback state of a trial. */

@@ -142,7 +142,8 @@ final class JobWriter {
                 if (m.reads.requireDentry(requireParent(edit).inode(), nameOf(edit.path())).inode() != lastFile) {
                     throw new NamespaceException(Reason.INVALID_ARGUMENT, "extents must directly follow their file");
                 }
-                changes.apply(new Mutation.WriteContent(mount, lastFile, new ContentChange.Write(edit.content().extents())));
+                changes.apply(
+                        new Mutation.WriteContent(mount, lastFile, new ContentChange.Write(edit.content().extents())));
                 return lastFile;
             }
             default -> throw new NamespaceException(Reason.INVALID_ARGUMENT,
@@ -225,11 +226,13 @@ final class JobWriter {
     private long addFiles(Attributes parent, List<PatchEdit> edits) {
         // The fast path writes each row once, but knows neither identities nor pins.
         List<MutationResult> created = CallContext.current().identity() == null && hasPosixDefaults && edits.stream()
-                .allMatch(edit -> !edit.content().isPinned() && edit.content().extents().size() <= Contents.LISTED_EXTENTS)
-                        ? SiblingBatch.tryCreate(changes, edits.stream().map(edit -> new NewFile(
-                                creation(parent, edit, FileType.FILE), ContentRecord.withExtentsOf(edit.content()),
-                                List.of())).toList())
-                        : null;
+                .allMatch(edit -> !edit.content().isPinned()
+                        && edit.content().extents().size() <= Contents.LISTED_EXTENTS)
+                                ? SiblingBatch.tryCreate(changes, edits.stream().map(edit -> new NewFile(
+                                        creation(parent, edit, FileType.FILE),
+                                        ContentRecord.withExtentsOf(edit.content()),
+                                        List.of())).toList())
+                                : null;
         if (created != null) {
             return created.getLast().entry().inode();
         }

@@ -177,7 +177,8 @@ public record PatchPublisher(TxnRunner runner, Ports ports, Mounts mounts, Trans
             List<TreeNode> parents = parents(live.labels, lineage).stream().map(live::treeOf).toList();
             VersionWriter version = new VersionWriter(changes, runner, live, work);
             version.switchTo(parents.isEmpty() ? null : parents.getFirst());
-            applyEdits(new PatchWriter(changes, now.mountName, patch.directory(), version, work::report)::apply, now, patch,
+            applyEdits(new PatchWriter(changes, now.mountName, patch.directory(), version, work::report)::apply, now,
+                    patch,
                     head);
             version.finish(parents, lineage.force());
         } finally {

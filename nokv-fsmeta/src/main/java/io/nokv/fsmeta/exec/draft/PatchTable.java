@@ -125,7 +125,9 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
         for (PatchEdit edit : edits) {
             sum = switch (edit.kind()) {
                 case PUT_FILE, ADD_FILE, MAKE_DIRECTORY, MAKE_SYMLINK -> plus(sum, new Usage(edit.content().size(), 1));
-                case REMOVE, RENAME, ADD_EXTENTS, SET_MODE, SET_XATTR, REMOVE_XATTR, SET_OWNER, ENSURE_DIRECTORY, PRUNE, REQUIRE_EMPTY -> sum;
+                case REMOVE, RENAME, ADD_EXTENTS, SET_MODE, SET_XATTR, REMOVE_XATTR, SET_OWNER, ENSURE_DIRECTORY, PRUNE,
+                        REQUIRE_EMPTY ->
+                    sum;
             };
         }
         return sum;

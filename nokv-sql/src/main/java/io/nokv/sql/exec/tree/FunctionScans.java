@@ -106,7 +106,8 @@ public final class FunctionScans {
                     case SET_TABLE_LIMIT -> effect(x, () -> TableLimitFunctions.setLimit(x, a));
                     case TABLE_RANGES -> new Located("", Source.of(TableRanges.of(x, a)));
                     case SYSTEM_COLUMNS -> new Located("", Source.of(SystemColumnList
-                            .of(String.valueOf(a[0]).toLowerCase(Locale.ROOT)).stream().map(each -> each.label()).toList()));
+                            .of(String.valueOf(a[0]).toLowerCase(Locale.ROOT)).stream().map(each -> each.label())
+                            .toList()));
                     case ACQUIRE_LEASE -> effect(x, () -> LeaseFunctions.acquire(x, a));
                     case RENEW_LEASE -> effect(x, () -> LeaseFunctions.renew(x, a));
                     case END_LEASE -> effect(x, () -> LeaseFunctions.end(x, a));

@@ -29,7 +29,8 @@ class ConnectionWatchdogTest {
 
         public static void main(String[] arguments) throws IOException, InterruptedException {
             long root = Namespace.ROOT_INODE;
-            KernelMount kernel = KernelMount.on(Path.of(arguments[0]), "blocked", root, false, false, ShownOwners.stored());
+            KernelMount kernel = KernelMount.on(Path.of(arguments[0]), "blocked", root, false, false,
+                    ShownOwners.stored());
             kernel.serve(request -> {
                 switch (request.opcode()) {
                     case Protocol.GETATTR -> request.put(request.answer().putLong(0).putLong(0),
