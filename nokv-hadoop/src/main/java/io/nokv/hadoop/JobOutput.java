@@ -74,7 +74,8 @@ public final class JobOutput implements Closeable {
         JobOutput opened = null;
         try {
             fileSystem.initialize(output.toUri(), configuration);
-            if (HadoopErrors.call(output, () -> fileSystem.namespace().storageFormat().active()) >= FormatFeature.JOB_PATCHES.format()) {
+            if (HadoopErrors.call(output,
+                    () -> fileSystem.namespace().storageFormat().active()) >= FormatFeature.JOB_PATCHES.format()) {
                 opened = HadoopErrors.call(output, () -> new JobOutput(fileSystem, output));
             }
             return opened;

@@ -39,7 +39,7 @@ final class Publication {
     private Report report;
 
     /** Checks the limits of a plan, and that it exposes no private entry. */
-    Publication(Dataset dataset, PushLoop.Planned planned, Transfers transfers) throws IOException {
+    Publication(Dataset dataset, PushLoop.Planned planned, Transfers transfers, boolean isDryRun) throws IOException {
         this.dataset = dataset;
         this.namespace = dataset.namespace();
         this.planned = planned;
@@ -54,7 +54,7 @@ final class Publication {
         if (planned.isBaseLive()) {
             PushLimits.checkQuotas(dataset, plan);
         }
-        checkPrivateEntries();
+        checkPrivateEntries(isDryRun);
         warnOfWiderModes();
     }
 
@@ -122,7 +122,7 @@ final class Publication {
     }
 
     /** A published entry is shared whatever its mode. A private mode among shared files marks a secret; on all files, it is only the user's umask. */
-    private void checkPrivateEntries() throws IOException {
+    private void checkPrivateEntries(boolean isDryRun) throws IOException {
         FileTree folder = plan.folder;
         Stream<String> newDirectories = plan.affected.stream()
                 .filter(path -> Item.isDirectory(folder.items.get(path)) && plan.predecessor(path) == null);
@@ -143,10 +143,15 @@ final class Publication {
         }
         String fact = "everybody who may read the dataset could read these entries, despite their private mode: "
                 + Report.sample(entries);
-        if (isAmongShared) {
-            throw new IOException(fact + "; list them in .nokvignore, or share them with chmod go+rX");
+        String remedy = "; list them in .nokvignore, or share them: run chmod go+rX, and remove any ACL";
+        if (isDryRun) {
+            transfers.listener.warn(WarningCode.EXPOSED_DATA,
+                    fact + (isAmongShared ? remedy : ", so the push needs --accept"));
+        } else if (isAmongShared) {
+            throw new IOException(fact + remedy);
+        } else {
+            transfers.listener.confirmSharing(fact);
         }
-        transfers.listener.confirmSharing(fact);
     }
 
     /** A stored file keeps its mode, which can let others read bytes that are private in the folder. */

@@ -109,7 +109,7 @@ abstract class PushLoop {
     }
 
     private Report publish(Planned planned, long directory) throws IOException {
-        Publication publication = new Publication(dataset, planned, transfers);
+        Publication publication = new Publication(dataset, planned, transfers, options.dryRun());
         if (options.dryRun()) {
             return publication.report();
         }

@@ -146,6 +146,9 @@ class VersionHistoryTest {
     void aMergeRecreatesAPrivateDirectoryAsPrivate() throws IOException {
         commit("v1", "a", "one");
         Files.createDirectory(data.resolve("private"), FolderWriter.permissions(0700));
+        // Only a folder without shared files can publish a private directory.
+        Files.createFile(data.resolve("private/b"), FolderWriter.permissions(0600));
+        Files.setAttribute(data.resolve("a"), "unix:mode", 0600);
         commit("side", "private/b", "secret");
         repo.ok("pull @v1");
         commit("v2", "c", "ours");

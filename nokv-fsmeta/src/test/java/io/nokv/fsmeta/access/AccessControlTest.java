@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Test;
 class AccessControlTest {
     /** What concerns no mount. */
     private static final Set<String> ABOUT_NO_MOUNT = Set.of("readVersion", "safePoint", "mounts", "users", "begin",
-            "readUnsynced", "makeSerializable", "unrecorded",
+            "readUnsynced", "makeSerializable", "unrecorded", "login",
             "view", "isReadOnly", "close", "version", "mark", "rollbackTo", "commit",
             "withoutTrash", "noteFailure", "hasRegions", "storedViews", "drafts", "sources", "retention", "contents",
             "columnIndexes", "prepare",
@@ -213,7 +213,7 @@ class AccessControlTest {
                         "snapshotSubtree", "ensureSnapshot", "scheduleSnapshots", "retireSnapshot",
                         "createFixedSnapshot", "createSession", "detachedObjects", "dropDetached", "enablePostgresMode",
                         "setLock", "renewSession", "setUsesRe2", "finalizeUpgrade", "checkUpgrade",
-                        "destroySession",
+                        "destroySession", "closedFiles",
                         "journals.set", "journals.drop", "journals.createConsumer",
                         "txn.apply", "txn.applyAll", "txn.createParent", "txn.lockRows", "txn.rewrite",
                         "txn.mergeDraft", "txn.labelCommit", "views.put", "views.rename", "views.setQuery",

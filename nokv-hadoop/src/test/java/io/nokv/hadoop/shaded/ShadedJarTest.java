@@ -40,7 +40,8 @@ class ShadedJarTest {
                 }
             }
         }
-        assertEquals(Set.of("META-INF/services/org.apache.hadoop.fs.FileSystem"), foreign);
+        assertEquals(Set.of("META-INF/services/org.apache.hadoop.fs.FileSystem",
+                "META-INF/services/org.apache.spark.sql.SparkSessionExtensionsProvider"), foreign);
     }
 
     @Test

@@ -103,7 +103,7 @@ abstract class FolderCommand implements Callable<Integer> {
     FolderCommand(Terminal terminal, String verb) {
         this.terminal = terminal;
         this.verb = verb;
-        this.progress = new TransferProgress(terminal, verb + "ing", () -> accept || dryRun);
+        this.progress = new TransferProgress(terminal, verb + "ing", () -> accept);
     }
 
     abstract List<Outcome> transfer(Transfers transfers) throws IOException;

@@ -14,6 +14,7 @@ import io.nokv.content.s3.S3Settings;
 import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.server.Programs;
@@ -125,6 +126,10 @@ class FolderCommandsTest {
             write(top, path, "1");
         }
         assumeTrue(shell("chmod 700 a; " + setAcl("a/d", 0750)) == 0, "cannot set an ACL");
+        assertHas("despite their private mode: d;", run("push ~/a /ds --label v1").expect(1).err());
+        try (Database database = Database.open(top.resolve("data"), DatabaseOptions.of(LocalServer.config()))) {
+            database.namespace().contents().setOption("default", MountOption.PRIVATE_FILES, false);
+        }
         run("push ~/a /ds --label v1").expect(0);
         try (Database database = Database.open(top.resolve("data"), DatabaseOptions.of(LocalServer.config()))) {
             database.namespace()
@@ -169,7 +174,8 @@ class FolderCommandsTest {
     @Test
     void theDatabaseCanBeInTheFolder() throws IOException {
         write(top, "f", large("f"));
-        CapturedRun push = run("push ~ /ds --label v1").expect(0);
+        assertHas("so the push needs --accept", run("push ~ /ds --dry-run").expect(0).err());
+        CapturedRun push = run("push ~ /ds --label v1 --accept").expect(0);
         assertHas("skipping " + top.resolve("data-blobs"), push.err());
         assertHas(": 1 created", push.out());
         assertHas("0 removed", run("pull /ds ~ --force").expect(0).out());
