@@ -134,7 +134,8 @@ final class TeamGuideTest {
         assertContains("despite their private mode: ., notes", author.run(
                 "(umask 077; mkdir work/mine; echo shared > work/mine/notes); ! nokv track work/mine /vision/mine --label mine 2>&1"));
         author.run("nokv track work/mine /vision/mine --label mine --accept");
-        assertEquals("600\nshared\n", colleague.run("stat -c %a vision/mine/notes; cat vision/mine/notes"));
+        // The mount shows that the grantees can read and change a pushed file.
+        assertEquals("660\nshared\n", colleague.run("stat -c %a vision/mine/notes; cat vision/mine/notes"));
     }
 
     /** Reads each file through another interface than the one that wrote it. */
