@@ -16,6 +16,7 @@ import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.proto.fsmeta.v1.ReadDirPlusResponse;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,7 @@ public final class PackedEntries {
     private int factsLength;
     /** The numbers of the creators, from 1 in the order of their first entries. */
     private final Map<Creator, Integer> creators = new LinkedHashMap<>();
-    /** The numbers of the accepted entries' creators, up to the last entry that has one. */
+    /** The numbers of the accepted entries' creators, up to the last entry whose creator differs from its predecessor's. */
     private final List<Integer> creatorNumbers = new ArrayList<>();
     private int creatorBytes;
     private int count;
@@ -93,20 +94,21 @@ public final class PackedEntries {
                 a.mtimeNs());
         int neededFacts = all.isEmpty() ? factsLength : facts.size();
         Creator creator = a.creator();
-        boolean hasCreator = creator.id() != Principals.NO_ID;
-        int neededForCreators = !hasCreator
+        boolean isChange = !creator.equals(previous.creator());
+        int neededForCreators = !isChange
                 ? creatorBytes
                 : creatorBytes + NUMBER_BYTES * (count + 1 - creatorNumbers.size())
                         + (creators.containsKey(creator) ? 0 : CREATOR_BYTES + creator.name().getBytes(UTF_8).length);
         if (length > 0 && out.size() + neededFacts + neededForCreators > maxBytes) {
             return false;
         }
-        if (hasCreator) {
-            while (creatorNumbers.size() < count) {
-                creatorNumbers.add(0);
-            }
-            creators.putIfAbsent(creator, creators.size() + 1);
-            creatorNumbers.add(creators.get(creator));
+        if (isChange) {
+            creatorNumbers.addAll(Collections.nCopies(count - creatorNumbers.size(),
+                    creatorNumbers.isEmpty() ? 0 : creatorNumbers.get(creatorNumbers.size() - 1)));
+            creatorNumbers.add(
+                    creator.id() == Principals.NO_ID
+                            ? 0
+                            : creators.computeIfAbsent(creator, unused -> creators.size() + 1));
         }
         creatorBytes = neededForCreators;
         count++;
@@ -157,10 +159,12 @@ public final class PackedEntries {
         try {
             while (in.remaining() > 0) {
                 FileName name = FileName.read(in);
-                int number = entries.size() < page.getCreatorNumbersCount()
-                        ? page.getCreatorNumbers(entries.size())
-                        : 0;
-                last = readAttributes(in, facts, last, number == 0 ? Creator.NONE : creators.get(number - 1));
+                Creator creator = last.creator();
+                if (entries.size() < page.getCreatorNumbersCount()) {
+                    int number = page.getCreatorNumbers(entries.size());
+                    creator = number == 0 ? Creator.NONE : creators.get(number - 1);
+                }
+                last = readAttributes(in, facts, last, creator);
                 entries.add(new Entry(directory, name, last));
             }
         } catch (NokvException e) {

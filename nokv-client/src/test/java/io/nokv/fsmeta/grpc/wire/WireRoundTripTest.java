@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileName;
@@ -27,7 +28,10 @@ import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.proto.fsmeta.v1.InodeInfo;
 import io.nokv.proto.fsmeta.v1.MountInfo;
 import io.nokv.proto.fsmeta.v1.ReadChangesRequest;
+import io.nokv.proto.fsmeta.v1.ReadDirPlusResponse;
 import io.nokv.testing.RunSeed;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
@@ -109,6 +113,26 @@ class WireRoundTripTest {
                         .decode(7, packed.finish(), packed.finishFacts()).get(0).attributes().facts());
             }
         }
+    }
+
+    @Test
+    void aPageHasNoNumbersAfterItsLastChangeOfCreator() {
+        check(() -> {
+            List<Creator> all = List.of(Creator.NONE, new Creator(5, "ada", false), new Creator(5, "ada", true));
+            for (int round = 0; round < ROUNDS; round++) {
+                List<Creator> creators = new ArrayList<>(random.ints(5, 0, all.size()).mapToObj(all::get).toList());
+                creators.addAll(Collections.nCopies(20, creators.get(4)));
+                PackedEntries packed = new PackedEntries();
+                creators.forEach(creator -> packed.add(new Entry(7, name(),
+                        new Attributes(1, FileType.FILE, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, null, SourceFacts.NONE,
+                                creator)),
+                        1 << 20));
+                ReadDirPlusResponse page = packed.finish(ReadDirPlusResponse.newBuilder()).build();
+                assertTrue(page.getCreatorNumbersCount() <= 5, page::toString);
+                assertEquals(creators,
+                        PackedEntries.decode(7, page).stream().map(entry -> entry.attributes().creator()).toList());
+            }
+        });
     }
 
     @Test
