@@ -105,10 +105,10 @@ public final class PackedEntries {
         if (isChange) {
             creatorNumbers.addAll(Collections.nCopies(count - creatorNumbers.size(),
                     creatorNumbers.isEmpty() ? 0 : creatorNumbers.get(creatorNumbers.size() - 1)));
-            creatorNumbers.add(
-                    creator.id() == Principals.NO_ID
-                            ? 0
-                            : creators.computeIfAbsent(creator, unused -> creators.size() + 1));
+            if (creator.id() != Principals.NO_ID) {
+                creators.putIfAbsent(creator, creators.size() + 1);
+            }
+            creatorNumbers.add(creators.getOrDefault(creator, 0));
         }
         creatorBytes = neededForCreators;
         count++;
