@@ -158,6 +158,21 @@ class JobOutputTest {
     }
 
     @Test
+    void aJobCommitsToADirectoryThatWasDeletedAndCreatedAgain() throws IOException {
+        write("ada", "/team/again", false, "old");
+        Configuration options = TestDatabase.configuration("ada");
+        try (FileSystem fileSystem = as("ada");
+                JobOutput job = Objects.requireNonNull(JobOutput.open(path("/team/again"), options))) {
+            job.check(options);
+            byte[] task = task("ada", "/team/again", LARGE, List.of("late"));
+            assertTrue(fileSystem.delete(path("/team/again"), true));
+            write("ada", "/team/again", false, "new");
+            job.commit(List.of(task), options);
+        }
+        assertEquals(List.of("_SUCCESS", "late", "new"), files("ada", path("/team/again")));
+    }
+
+    @Test
     void aUserWithAUidNeedsThePermissionsOfLinux() throws IOException {
         write("uma", "/team/uma", false, "day=1/old", "day=2/old");
         write("uma", "/team/uma", true, "day=1/new");
