@@ -128,7 +128,7 @@ class VersionTest(MountCase):
         self.edit({"a": b"longer"})
         self.assertReason("CONDITION_FAILED", self.download, versions[1])
 
-    def test_only_the_version_of_an_interrupted_download_keeps_local_changes(self):
+    def test_the_files_of_an_interrupted_download_are_no_local_changes(self):
         v2 = self.v1.publish_edits({"b": b"new", "c": b"new", "d": None})
         self.download(self.v1)
         self.edit({"a": b"mine"})
@@ -136,7 +136,8 @@ class VersionTest(MountCase):
         with mock.patch("os.replace", lambda old, new: replace(old, self.local / "missing/c" if new == self.folder / "c" else new)):
             self.assertRaises(FileNotFoundError, self.download, v2)
         self.assertEqual({"a": b"mine", "b": b"new"}, self.local_files())
-        self.assertReason("CONDITION_FAILED", self.download, self.v1)
+        self.assertWarnsRegex(UserWarning, "changes of a;", self.download, self.v1)
+        self.assertEqual({**self.files(self.v1), "a": b"mine"}, self.local_files())
         self.assertWarnsRegex(UserWarning, "changes of a;", self.download, v2)
         self.assertEqual({"a": b"mine", "b": b"new", "c": b"new"}, self.files(v2.publish(self.folder)))
 

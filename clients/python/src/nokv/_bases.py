@@ -1,37 +1,35 @@
-"""The base of a local folder or file: the version that this package or the nokv command has last given to it.
-
-The package writes a record of its own, and reads the versions and the paths in the command's state files. The command takes over a newer record.
-"""
+"""The base of a local folder or file: the entries that this package or the nokv command has last given to it."""
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import os
 import pathlib
-import struct
-from typing import BinaryIO, Iterable, Iterator, Mapping, NamedTuple
+from dataclasses import dataclass
+from typing import Iterator
 
-from nokv import _local, _pointers
-from nokv._folders import Folder
+from nokv import _git, _pointers, _state
+from nokv._folders import Folder, Tree
+from nokv._state import State
 from nokv.admin import Mount
 from nokv.model import encode
 
-_FORMAT = b"nokv folder 3"
-_STATE_PREFIX = ".nokv-push-state-"
-_ITEM_BYTES = 69
-_SYMLINK = 2
+_LOCAL = ".nokv-local"
+_STATE_PREFIX = _state.PREFIX + "-"
+_LISTING_PREFIX = "listing-"
+# The limits of the nokv command on the number of listings, and on the size of all but the first few.
+_MIN_LISTINGS, _MAX_LISTINGS, _MAX_LISTING_BYTES = 16, 1000, 256 << 20
 
 
-class _Base(NamedTuple):
-    written_ns: int
-    version: int
-    # The `identity` of the dataset.
+@dataclass
+class Base:
+    """`dataset` is an `identity`. `state.version` is 0 after a partial or interrupted transfer."""
+
     dataset: str
-    is_interrupted: bool = False
-    # The version of an interrupted download, or 0 if the folder may also have files of a third version.
-    target: int = 0
-    # The command's state file and the offset of its paths, or None for the package's record.
-    state: tuple[pathlib.Path, int] | None = None
+    state: State
+    # Whether this is a record of release 0.9.0, which has no entries. `state.listed` then has the paths that were skipped.
+    is_old: bool = False
 
 
 def _fingerprint(text: str) -> str:
@@ -39,159 +37,117 @@ def _fingerprint(text: str) -> str:
 
 
 def identity(mount: Mount, dataset: str) -> str:
-    """Returns the text that identifies a dataset. The command names its state files by the same text."""
+    """Returns the text that identifies a dataset. It ends the name of the state file."""
     return _fingerprint(f"{mount.name} {mount.registered_ms} {dataset}")
 
 
-def _record_of(folder: Folder) -> pathlib.Path:
-    """Returns the path of the package's record. It is inside a folder, or in a directory beside a file."""
+def _tracked_directory(path: pathlib.Path) -> pathlib.Path:
+    root = _git.root_of(path.parent)
+    return root / _LOCAL / _fingerprint(path.relative_to(root).as_posix())
+
+
+def _directory(folder: Folder) -> pathlib.Path:
+    """Returns the directory of a new state. Only an untracked folder contains its own."""
+    return folder.top if folder.only is None and not os.path.isfile(f"{folder.path}{_pointers.SUFFIX}") else _tracked_directory(folder.path)
+
+
+def _headers(directory: pathlib.Path) -> dict[pathlib.Path, State]:
+    return {file: state for file in directory.glob(_STATE_PREFIX + "*") if (state := _state.read_header(file))}
+
+
+def _candidates(folder: Folder) -> Iterator[pathlib.Path]:
+    """Yields the file of the last command in each directory that may describe a folder or file."""
+    inode = folder.top.stat().st_ino
+    directories = [folder.top] if folder.only is None else []
+    for root in folder.path.parents:
+        # The state of a file has the inode of its directory, so only the name of the state directory identifies the file.
+        directories += (root / _LOCAL).glob(("*" if folder.only is None else _fingerprint(folder.path.relative_to(root).as_posix())) + "/")
+    for directory in directories:
+        own = {file: max(state.order) for file, state in _headers(directory).items() if directory == folder.top or state.folder_inode == inode}
+        if own:
+            yield max(own, key=own.__getitem__)
+
+
+def _old_record(folder: Folder) -> pathlib.Path:
     return folder.top / (_pointers.OWN_PREFIX if folder.only is None else f"{_pointers.OWN_PREFIX}.files/{_fingerprint(folder.only)}")
 
 
-def _skipped_of(folder: Folder) -> pathlib.Path:
-    return pathlib.Path(f"{_record_of(folder)}.skipped")
-
-
-def record_skipped(folder: Folder, paths: Iterable[str]) -> None:
-    """Records the paths of the next base that the folder has not received. Their absence is no deletion, also after the rules change."""
-    if data := b"".join(encode(path) + b"\0" for path in sorted(paths)):
-        with _local.replacing(os.fspath(_skipped_of(folder))) as out:
-            out.write(data)
-            out.flush()
-            os.fsync(out.fileno())
-    else:
-        _skipped_of(folder).unlink(missing_ok=True)
-
-
-def skipped(folder: Folder, paths: Iterable[str]) -> set[str]:
-    """Returns those of the base's paths that the folder has not received, and still lacks."""
-    return unreceived(folder, set(paths) - folder.items.keys())
-
-
-def unreceived(folder: Folder, paths: set[str]) -> set[str]:
-    """Returns those of the base's paths that the folder has not received."""
-    base = _latest(folder)
-    if base is not None and base.state is not None:
-        return paths.difference(_received(*base.state)) if paths else paths
-    if base is None or not _skipped_of(folder).exists():
-        return set()
-    return paths & {path.decode("utf-8", "surrogateescape") for path in _skipped_of(folder).read_bytes().split(b"\0")[:-1]}
-
-
-def record(folder: Folder, version: int, dataset: str) -> None:
-    """Records the version that a folder or file has, and the `identity` of its dataset."""
-    _write_record(folder, {"version": version, "dataset": dataset})
-
-
-def record_interrupted(folder: Folder, unreceived_paths: Iterable[str], target: int) -> None:
-    """Records that a download may not end, and takes over the base from the command's state.
-
-    `target` is the version of the download, or 0 if it starts from files that the base does not explain.
-    """
-    base = _latest(folder) or _Base(0, 0, "")
-    record_skipped(folder, unreceived_paths)
-    _write_record(folder, {"version": base.version, "dataset": base.dataset, "interrupted": "true", "target": target})
-
-
-def _write_record(folder: Folder, fields: Mapping[str, object]) -> None:
-    """Replaces the package's record.
-
-    The record contains its own inode number, so that a copy of it is invalid.
-    """
-    directory = _record_of(folder).parent
-    if folder.only is not None:
-        directory.mkdir(exist_ok=True)
-        (directory / ".gitignore").write_text("*\n")
-    partial = directory / f"{_pointers.OWN_PREFIX}.{os.urandom(8).hex()}"
-    with open(partial, "x", encoding="utf-8") as out:
-        out.write(_pointers.lines({**fields, "inode": os.fstat(out.fileno()).st_ino}))
-        out.flush()
-        os.fsync(out.fileno())
-    os.replace(partial, _record_of(folder))
-
-
-def _recorded(folder: Folder, *, is_copy: bool = False) -> list[_Base]:
+def _read_old(file: pathlib.Path) -> Base | None:
     try:
-        fields = _pointers.read(_record_of(folder), "version", "inode")
-        status = os.lstat(_record_of(folder))
-        base = _Base(status.st_ctime_ns, int(fields["version"]), fields.get("dataset", ""), "interrupted" in fields, int(fields.get("target", 0)))
-        return [base] if (int(fields["inode"]) != status.st_ino) == is_copy else []
-    except (FileNotFoundError, ValueError):
-        return []
+        fields = _pointers.read(file, "version", "inode")
+        state = State(version=int(fields["version"]), is_own=int(fields["inode"]) == os.lstat(file).st_ino, is_partial="interrupted" in fields)
+    except ValueError:
+        return None
+    with contextlib.suppress(FileNotFoundError):
+        state.listed = {os.fsdecode(path): None for path in pathlib.Path(f"{file}.skipped").read_bytes().split(b"\0")[:-1]}
+    return Base(fields.get("dataset", ""), state, True)
 
 
-def _read_text(file: BinaryIO) -> bytes:
-    return file.read(struct.unpack(">H", file.read(2))[0])
+def find(folder: Folder) -> Base | None:
+    """Returns the last base of a folder whose digests are known. It includes the entries that an interrupted transfer has written."""
+    old = _old_record(folder)
+    files = [*_candidates(folder), *([old] if old.is_file() else [])] if folder.top.exists() else []
+    if not files:
+        return None
+    file = max(files, key=lambda one: os.lstat(one).st_ctime_ns)
+    if file == old:
+        return _read_old(old)
+    state = _state.read(file)
+    if state.is_partial or state.order[0] > state.order[2]:
+        state.version = 0
+    for path, intended in (state.intended or {}).items():
+        found, was = folder.items.get(path), state.base.get(path)
+        # A transfer deletes an entry before it creates another one, unless both are files.
+        if found == intended or (found is None and was is not None and intended is not None and not (was.is_file and intended.is_file)):
+            state.base.pop(path, None)
+            state.base.update({} if found is None else {path: found})
+    return Base(file.name.removeprefix(_STATE_PREFIX), state)
 
 
-def _received(state: pathlib.Path, offset: int) -> Iterator[str]:
-    """Yields the paths of the base in a state file."""
-    with open(state, "rb") as file:
-        file.seek(offset)
-        for _ in range(struct.unpack(">i", file.read(4))[0]):
-            _read_text(file)  # A mount point.
-        for _ in range(struct.unpack(">i", file.read(4))[0]):
-            # Java encodes each half of a surrogate pair by itself.
-            yield _read_text(file).decode("utf-8", "surrogatepass").encode("utf-16", "surrogatepass").decode("utf-16", "surrogatepass")
-            if file.read(_ITEM_BYTES)[0] == _SYMLINK:
-                _read_text(file)
+def listings(path: pathlib.Path) -> Iterator[tuple[str, State]]:
+    """Yields the states with a listing that a path has recently had, each with the `identity` of its dataset."""
+    for file in [*_newest_listings(_tracked_directory(path)), *(_headers(path) if path.is_dir() else ())]:
+        state = _state.read(file)
+        if state.listed_directory:
+            yield file.name.rpartition(_STATE_PREFIX)[2], state
 
 
-def _states(directory: pathlib.Path, inode: int) -> Iterator[tuple[int, _Base]]:
-    """Yields the bases that a state directory has for the folder with an inode, one for each dataset, with their sequence numbers."""
-    for path in directory.glob(_STATE_PREFIX + "*"):
-        with open(path, "rb") as file:
-            if _read_text(file) != _FORMAT:
-                continue
-            started, completed = struct.unpack(">q8xq", file.read(3 * 8))
-            _read_text(file)  # The identity of the state file.
-            number, described = struct.unpack(">32xq16xQ8x", file.read(9 * 8))
-            _read_text(file)  # The provenance.
-            is_whole = file.read(3)[0] == 0 and started <= completed
-            if described == inode:
-                yield max(started, completed), _Base(os.fstat(file.fileno()).st_ctime_ns, number if is_whole else 0,
-                                                     path.name.removeprefix(_STATE_PREFIX), state=(path, file.tell()))
+def _newest_listings(directory: pathlib.Path) -> list[pathlib.Path]:
+    return sorted(directory.glob(_LISTING_PREFIX + "*"), key=lambda file: -os.lstat(file).st_ctime_ns)
 
 
-def _pulled(folder: Folder) -> Iterator[_Base]:
-    """Yields the latest base in each of the command's state directories for a folder or file."""
-    inode = folder.top.stat().st_ino
-    for root in folder.path.parents:
-        # The state of a file has the inode of its directory, so only the name of the state directory identifies the file.
-        name = "*" if folder.only is None else _fingerprint(folder.path.relative_to(root).as_posix())
-        for directory in (root / ".nokv-local").glob(name + "/"):
-            if states := list(_states(directory, inode)):
-                yield max(states)[1]
+def record(folder: Folder, dataset: str, state: State, received: Tree) -> None:
+    """Stores a state as the newest of a folder. `received` has the entries that the folder is known to have."""
+    directory = _directory(folder)
+    if directory != folder.top:
+        directory.parent.mkdir(0o700, exist_ok=True)
+        for rules in (".gitignore", ".nokvignore"):
+            (directory.parent / rules).write_text("*\n")
+        directory.mkdir(0o700, exist_ok=True)
+    file = directory / (_STATE_PREFIX + dataset)
+    others = _headers(directory)
+    number = 1 + max((max(one.order) for one in others.values()), default=0)
+    state.order = (number, number, others[file].order[2] if file in others else 0) if state.intended is not None else (number, number, number)
+    state.folder_inode = folder.top.stat().st_ino
+    stamps = {}
+    for path, item in state.base.items():
+        with contextlib.suppress(FileNotFoundError, NotADirectoryError):
+            stamps[path] = _state.stamp(os.lstat(folder.top / path)) if received.get(path) == item else 0
+    _state.write(file, state, stamps)
+    old = _old_record(folder)
+    for replaced in (old, pathlib.Path(f"{old}.skipped"), *([folder.top / file.name] if directory != folder.top and folder.only is None else [])):
+        replaced.unlink(missing_ok=True)
+    if directory != folder.top and state.listed_directory:
+        _keep_listing(file, state.listed_version)
 
 
-def _latest(folder: Folder) -> _Base | None:
-    bases = [*_recorded(folder), *_pulled(folder)] if folder.top.exists() else []
-    return max(bases, key=lambda base: base.written_ns) if bases else None
-
-
-def version(folder: Folder) -> int | None:
-    """Returns the version of the base, 0 after a partial or interrupted transfer, or None if there is no base."""
-    base = _latest(folder)
-    return None if base is None else 0 if base.is_interrupted else base.version
-
-
-def copied_version(folder: Folder) -> int | None:
-    """Returns the version in a record that was copied with the folder, like `version`. It does not prove that the copy is complete."""
-    return next((0 if base.is_interrupted else base.version for base in _recorded(folder, is_copy=True)), None)
-
-
-def explains_changes(folder: Folder, dataset: str, target: int) -> bool:
-    """Returns whether the user has made each difference from the base, apart from the steps of an interrupted download of `target`."""
-    base = _latest(folder)
-    return base is not None and base.dataset == dataset and (not base.is_interrupted or base.target == target)
-
-
-def is_interrupted(folder: Folder) -> bool:
-    base = _latest(folder)
-    return base is not None and base.is_interrupted
-
-
-def last_completed(folder: Folder) -> int:
-    """Returns the version of the base from before any interrupted download, or 0."""
-    base = _latest(folder)
-    return 0 if base is None else base.version
+def _keep_listing(file: pathlib.Path, version: int) -> None:
+    link = file.with_name(f"{_LISTING_PREFIX}{version}{file.name}")
+    with contextlib.suppress(OSError):  # Without hard links, only a switch without the server is lost.
+        link.unlink(missing_ok=True)
+        os.link(file, link)
+        size = 0
+        for count, listing in enumerate(_newest_listings(file.parent)):
+            size += listing.stat().st_size
+            if count >= (_MIN_LISTINGS if size > _MAX_LISTING_BYTES else _MAX_LISTINGS):
+                listing.unlink()

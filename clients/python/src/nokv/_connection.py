@@ -13,7 +13,7 @@ from typing import Any, Iterator, Sequence
 from nokv._forks import never_finalized_by_child
 from nokv._routing import Destination, Router
 from nokv._wire import MAX_RESPONSE_BYTES, RELEASE, Failure, Metadata, Stream, Tls, Transfer, Wire, is_loopback, open_wire
-from nokv.errors import NokvError, UnknownOutcome, error
+from nokv.errors import NokvError, Unavailable, UnknownOutcome, error
 from nokv.model import Identity
 
 DEFAULT_PORT = 8090
@@ -57,7 +57,9 @@ def as_error(failure: Failure, server: str) -> NokvError:
         rejection = error(failure.reason, failure.details)
         rejection.step = failure.step
         return rejection
-    return error(_REASON_OF_CODE.get(failure.code, "IO_ERROR"), f"call to {server} failed: {failure.code}: {failure.details}")
+    message = f"call to {server} failed: {failure.code}: {failure.details}"
+    reason = _REASON_OF_CODE.get(failure.code, "IO_ERROR")
+    return Unavailable(reason, message) if failure.code in ("UNAVAILABLE", "DEADLINE_EXCEEDED") else error(reason, message)
 
 
 def backoff(attempt: int) -> float:

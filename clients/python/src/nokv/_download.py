@@ -13,9 +13,8 @@ from dataclasses import replace
 from typing import Callable, Iterable, Iterator
 
 from nokv import _folders
-from nokv._folders import Folder, Tree
+from nokv._folders import Folder, Item, Tree
 from nokv._progress import Phase, ProgressLike
-from nokv.blobs import ContentReader
 from nokv.errors import ConditionFailed, NokvError
 
 # The space that even the smallest file takes.
@@ -85,7 +84,7 @@ def _write(file: pathlib.Path, mode: int, chunks: Iterable[bytes], phase: Phase)
     return result.hexdigest()
 
 
-def mirror(folder: Folder, wanted: Tree, reader: ContentReader, cache: FileCache, progress: ProgressLike,
+def mirror(folder: Folder, wanted: Tree, read: Callable[[str, Item], Iterable[bytes]], cache: FileCache, progress: ProgressLike,
            before_changes: Callable[[], None]) -> None:
     """Makes a folder equal to a tree, apart from its skipped entries. It changes the folder only after it has verified all files."""
     kept = {above for path in folder.skipped for above in _folders.ancestors(path)}
@@ -105,7 +104,7 @@ def mirror(folder: Folder, wanted: Tree, reader: ContentReader, cache: FileCache
                         status = cached.stat()
                         os.utime(cached, ns=(status.st_atime_ns, status.st_mtime_ns))  # The new ctime records the use.
                         return
-                sha256 = _write(staged[path], item.mode, _folders.read_stored(reader, item), phase)
+                sha256 = _write(staged[path], item.mode, read(path, item), phase)
                 if item.sha256 not in ("", sha256):
                     raise NokvError("CORRUPTION", f"the stored bytes of {path} do not match their SHA-256; run nokv blobs check")
                 wanted[path] = replace(item, sha256=sha256)

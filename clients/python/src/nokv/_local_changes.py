@@ -33,17 +33,11 @@ def require_current(folder: Folder, wanted: Tree) -> None:
                               "stop their writer, and download again")
 
 
-def merge(folder: Folder, base: Tree, version: Tree, is_resumed: bool) -> Changes:
-    """Returns the changes of a folder since `base` that `version` lacks. Raises `ConditionFailed` if they conflict with its changes.
-
-    `is_resumed` means that an interrupted download has already applied some changes of the version.
-    """
+def merge(folder: Folder, base: Tree, version: Tree) -> Changes:
+    """Returns the changes of a folder since `base` that `version` lacks. Raises `ConditionFailed` if they conflict with its changes."""
     leftovers = folder.leftovers(base, version)
     local = {path: item for path, item in folder.items.items() if path not in leftovers}
     mine, theirs = _changes(base, local), _changes(base, version)
-    if is_resumed:
-        # A download removes an entry before it writes one of another type.
-        mine = {path: item for path, item in mine.items() if path not in theirs or item not in (None, theirs[path])}
     common = {path for path, item in mine.items() if path in theirs and theirs[path] == item}
     kept = {path: item for path, item in mine.items() if path not in common}
     taken = {path: item for path, item in theirs.items() if path not in common}

@@ -1,4 +1,4 @@
-"""The pointer beside a tracked path, whose text format the record of a download shares."""
+"""The pointer beside a tracked path, and its text format."""
 
 from __future__ import annotations
 
@@ -12,16 +12,35 @@ from urllib.parse import unquote_plus
 SUFFIX = ".nokv"
 OWN_PREFIX = ".nokv-push-state.python"
 _MAX_BYTES = 64 << 10
+_REQUIRED = ("type", "mount", "dataset", "label", "version")
 
 
 def read(file: pathlib.Path, *required: str) -> dict[str, str]:
     """Returns the values of the lines "key: value"."""
     if file.stat().st_size > _MAX_BYTES:
         raise ValueError(f"{file} is too large for a pointer")
+    return parse(file.read_text("utf-8"), file, *required)
+
+
+def read_pointer(file: pathlib.Path) -> dict[str, str]:
+    return _checked(read(file, *_REQUIRED), file)
+
+
+def parse_pointer(text: str, name: str) -> dict[str, str]:
+    return _checked(parse(text.replace("\r\n", "\n"), name, *_REQUIRED), name)
+
+
+def _checked(fields: dict[str, str], name: object) -> dict[str, str]:
+    if fields["type"] not in ("file", "folder") or not fields["version"].isdigit():
+        raise ValueError(f"{name} is no valid pointer: its type or its version is invalid; restore it from Git")
+    return fields
+
+
+def parse(text: str, file: object, *required: str) -> dict[str, str]:
     fields: dict[str, str] = {}
-    for line in file.read_text("utf-8").split("\n"):
+    for line in text.split("\n"):
         if line.startswith("<<<<<<<"):
-            raise ValueError(f"{file} has a Git conflict; resolve it with nokv merge")
+            raise ValueError(f"{file} has a Git conflict; resolve it with nokv merge, or with python -m nokv merge")
         if line.strip() and not line.startswith("#"):
             found = re.fullmatch("([a-z-]+): ?(.*)", line)
             if found is None or found[1] in fields:

@@ -76,6 +76,10 @@ class LockHeld(NokvError):
     """Another owner has held a conflicting lock until the timeout."""
 
 
+class Unavailable(NokvError):
+    """No server could be reached until the timeout."""
+
+
 class UnknownOutcome(NokvError):
     """The change may or may not have been applied. To find out, send it again with `request_id` within 10 minutes."""
 

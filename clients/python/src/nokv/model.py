@@ -218,7 +218,8 @@ class Snapshot:
 
     An `exact` snapshot keeps only its own version. Any other keeps all later versions too. Only a `fixed` one has a `path`,
     which is that of its directory at its version, a `message` and an `author`. A version of a tracked dataset also has the versions of
-    its `parents`.
+    its `parents`. `shown_at` is the version at which its directory last got its tree, or 0 if that has never happened, as for a branch.
+    The result of a merge `is_trial`: it expires, and no list has it.
     """
 
     root: int
@@ -230,12 +231,15 @@ class Snapshot:
     message: str = field(default="", compare=False)
     author: str = field(default="", compare=False)
     parents: tuple[int, ...] | None = field(default=None, compare=False)
+    shown_at: int = field(default=0, compare=False)
+    is_trial: bool = field(default=False, compare=False)
 
     @staticmethod
     def parse(message: pb.SnapshotDetails) -> Snapshot:
         return Snapshot(message.root_inode, message.read_version, message.label, message.exact, message.fixed,
                         decode(message.path) if message.fixed else None, message.message, message.author,
-                        tuple(message.lineage.parents) if message.HasField("lineage") else None)
+                        tuple(message.lineage.parents) if message.HasField("lineage") else None,
+                        max(0, message.shown_at or message.read_version), message.fixed and message.expires_at_ms != 0)
 
 
 @dataclass(frozen=True)

@@ -1065,6 +1065,22 @@ class FindIdentitiesResponse(_message.Message):
     results: _containers.RepeatedCompositeFieldContainer[FindIdentitiesResponse.Matches]
     def __init__(self, results: _Optional[_Iterable[_Union[FindIdentitiesResponse.Matches, _Mapping]]] = ...) -> None: ...
 
+class FindRetiredLabelsRequest(_message.Message):
+    __slots__ = ["labels", "mount", "path"]
+    LABELS_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    PATH_FIELD_NUMBER: _ClassVar[int]
+    labels: _containers.RepeatedScalarFieldContainer[str]
+    mount: str
+    path: bytes
+    def __init__(self, mount: _Optional[str] = ..., path: _Optional[bytes] = ..., labels: _Optional[_Iterable[str]] = ...) -> None: ...
+
+class FindRetiredLabelsResponse(_message.Message):
+    __slots__ = ["labels"]
+    LABELS_FIELD_NUMBER: _ClassVar[int]
+    labels: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, labels: _Optional[_Iterable[str]] = ...) -> None: ...
+
 class FinishChangesRequest(_message.Message):
     __slots__ = ["consumer", "ids", "mount"]
     CONSUMER_FIELD_NUMBER: _ClassVar[int]
@@ -1837,6 +1853,18 @@ class ListSubtreeResponse(_message.Message):
     version: int
     def __init__(self, items: _Optional[_Iterable[_Union[ListSubtreeResponse.Item, _Mapping]]] = ..., next: _Optional[bytes] = ..., version: _Optional[int] = ...) -> None: ...
 
+class ListWritableDirectoriesRequest(_message.Message):
+    __slots__ = ["mount"]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    mount: str
+    def __init__(self, mount: _Optional[str] = ...) -> None: ...
+
+class ListWritableDirectoriesResponse(_message.Message):
+    __slots__ = ["paths"]
+    PATHS_FIELD_NUMBER: _ClassVar[int]
+    paths: _containers.RepeatedScalarFieldContainer[bytes]
+    def __init__(self, paths: _Optional[_Iterable[bytes]] = ...) -> None: ...
+
 class ListXattrsRequest(_message.Message):
     __slots__ = ["further_inodes", "inode", "mount", "version"]
     FURTHER_INODES_FIELD_NUMBER: _ClassVar[int]
@@ -1987,6 +2015,49 @@ class MergeDraftResponse(_message.Message):
     merged: bool
     undone_paths: _containers.RepeatedScalarFieldContainer[str]
     def __init__(self, changes: _Optional[int] = ..., conflicts: _Optional[_Iterable[_Union[DraftConflict, _Mapping]]] = ..., done: bool = ..., merged: bool = ..., draft_version: _Optional[int] = ..., commit_version: _Optional[int] = ..., undone_paths: _Optional[_Iterable[str]] = ...) -> None: ...
+
+class MergeVersionsRequest(_message.Message):
+    __slots__ = ["base", "directory", "mount", "ours", "part", "theirs", "winner"]
+    BASE_FIELD_NUMBER: _ClassVar[int]
+    DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    OURS_FIELD_NUMBER: _ClassVar[int]
+    PART_FIELD_NUMBER: _ClassVar[int]
+    THEIRS_FIELD_NUMBER: _ClassVar[int]
+    WINNER_FIELD_NUMBER: _ClassVar[int]
+    base: TreeVersion
+    directory: int
+    mount: str
+    ours: TreeVersion
+    part: str
+    theirs: TreeVersion
+    winner: MergeDraftRequest.Winner
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., part: _Optional[str] = ..., base: _Optional[_Union[TreeVersion, _Mapping]] = ..., ours: _Optional[_Union[TreeVersion, _Mapping]] = ..., theirs: _Optional[_Union[TreeVersion, _Mapping]] = ..., winner: _Optional[_Union[MergeDraftRequest.Winner, str]] = ...) -> None: ...
+
+class MergeVersionsResponse(_message.Message):
+    __slots__ = ["conflict_count", "conflicts", "digest", "done", "notices", "version", "warnings"]
+    class Conflict(_message.Message):
+        __slots__ = ["detail", "path"]
+        DETAIL_FIELD_NUMBER: _ClassVar[int]
+        PATH_FIELD_NUMBER: _ClassVar[int]
+        detail: str
+        path: str
+        def __init__(self, path: _Optional[str] = ..., detail: _Optional[str] = ...) -> None: ...
+    CONFLICTS_FIELD_NUMBER: _ClassVar[int]
+    CONFLICT_COUNT_FIELD_NUMBER: _ClassVar[int]
+    DIGEST_FIELD_NUMBER: _ClassVar[int]
+    DONE_FIELD_NUMBER: _ClassVar[int]
+    NOTICES_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    WARNINGS_FIELD_NUMBER: _ClassVar[int]
+    conflict_count: int
+    conflicts: _containers.RepeatedCompositeFieldContainer[MergeVersionsResponse.Conflict]
+    digest: str
+    done: bool
+    notices: _containers.RepeatedScalarFieldContainer[str]
+    version: SnapshotDetails
+    warnings: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, done: bool = ..., version: _Optional[_Union[SnapshotDetails, _Mapping]] = ..., digest: _Optional[str] = ..., conflicts: _Optional[_Iterable[_Union[MergeVersionsResponse.Conflict, _Mapping]]] = ..., conflict_count: _Optional[int] = ..., notices: _Optional[_Iterable[str]] = ..., warnings: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class MergedDirectoryInfo(_message.Message):
     __slots__ = ["birth_ns", "handle", "inode", "source"]
@@ -2232,7 +2303,7 @@ class PathSpec(_message.Message):
     def __init__(self, path: _Optional[bytes] = ..., start: _Optional[int] = ..., symlinks: _Optional[_Union[PathSpec.Symlinks, str]] = ...) -> None: ...
 
 class PipelineCall(_message.Message):
-    __slots__ = ["abort_uploads", "acknowledge_blobs", "apply", "async_leader", "attach_draft", "batch_get_attr", "batch_get_content", "batch_lookup", "batch_read_dir", "begin_hold", "begin_uploads", "change_authority", "change_source", "check_history", "check_upgrade", "claim_changes", "close", "configure_snapshots", "create", "create_consumer", "create_fixed_snapshot", "create_index", "create_session", "destroy_session", "drop_consumer", "drop_draft", "drop_hold", "drop_index", "drop_journal", "du", "era", "estimate_snapshot_space", "finalize_upgrade", "find_by_xattr", "find_identities", "finish_hold", "get_attachments", "get_attr", "get_blob_ownership", "get_blob_states", "get_capabilities", "get_content", "get_journal", "get_lock", "get_mount", "get_quota_usage", "get_read_version", "get_storage_format", "get_write_limits", "get_xattr", "id", "identity", "lease_directory", "lease_holder", "link", "list_authorities", "list_blobs", "list_consumers", "list_drafts", "list_holds", "list_imports", "list_indexes", "list_kept_attributes", "list_mounts", "list_owned_objects", "list_path", "list_quotas", "list_released_blobs", "list_sessions", "list_snapshot_schedules", "list_snapshots", "list_sources", "list_subtree", "list_xattrs", "lookup", "lookup_inode", "lookup_path", "mark_history", "max_response_bytes", "max_staleness_ms", "measure_retained_blobs", "measure_snapshot_blobs", "move_blobs", "narrow_snapshot", "on_behalf_of", "open", "principal", "purge_mount", "read_changes", "read_dir", "read_dir_plus", "read_patch", "record_scan", "register_mount", "release_changes", "remove_dir", "remove_subtree", "remove_xattr", "rename", "rename_subtree", "renew_directory_leases", "renew_session", "renew_uploads", "resolve_version", "restore_mount", "restore_tables", "retire_mount", "retire_snapshot_subtree", "retry", "set_attr", "set_blob_ownership", "set_journal", "set_lock", "set_mount_option", "set_mount_storage", "set_quota", "set_snapshot_schedule", "set_xattr", "snapshot_subtree", "stage_patch", "stat", "symlink", "sync", "transact", "unlink", "write_content"]
+    __slots__ = ["abort_uploads", "acknowledge_blobs", "apply", "async_leader", "attach_draft", "batch_get_attr", "batch_get_content", "batch_lookup", "batch_read_dir", "begin_hold", "begin_uploads", "change_authority", "change_source", "check_history", "check_upgrade", "claim_changes", "close", "configure_snapshots", "create", "create_consumer", "create_fixed_snapshot", "create_index", "create_session", "destroy_session", "drop_consumer", "drop_draft", "drop_hold", "drop_index", "drop_journal", "du", "era", "estimate_snapshot_space", "finalize_upgrade", "find_by_xattr", "find_identities", "find_retired_labels", "finish_hold", "get_attachments", "get_attr", "get_blob_ownership", "get_blob_states", "get_capabilities", "get_content", "get_journal", "get_lock", "get_mount", "get_quota_usage", "get_read_version", "get_storage_format", "get_write_limits", "get_xattr", "id", "identity", "lease_directory", "lease_holder", "link", "list_authorities", "list_blobs", "list_consumers", "list_drafts", "list_holds", "list_imports", "list_indexes", "list_kept_attributes", "list_mounts", "list_owned_objects", "list_path", "list_quotas", "list_released_blobs", "list_sessions", "list_snapshot_schedules", "list_snapshots", "list_sources", "list_subtree", "list_writable_directories", "list_xattrs", "lookup", "lookup_inode", "lookup_path", "mark_history", "max_response_bytes", "max_staleness_ms", "measure_retained_blobs", "measure_snapshot_blobs", "move_blobs", "narrow_snapshot", "on_behalf_of", "open", "principal", "purge_mount", "read_changes", "read_dir", "read_dir_plus", "read_patch", "record_scan", "register_mount", "release_changes", "remove_dir", "remove_subtree", "remove_xattr", "rename", "rename_subtree", "renew_directory_leases", "renew_session", "renew_uploads", "resolve_version", "restore_mount", "restore_tables", "retire_mount", "retire_snapshot_subtree", "retry", "set_attr", "set_blob_ownership", "set_journal", "set_lock", "set_mount_option", "set_mount_storage", "set_quota", "set_snapshot_schedule", "set_xattr", "snapshot_subtree", "stage_patch", "stat", "symlink", "sync", "transact", "unlink", "write_content"]
     ABORT_UPLOADS_FIELD_NUMBER: _ClassVar[int]
     ACKNOWLEDGE_BLOBS_FIELD_NUMBER: _ClassVar[int]
     APPLY_FIELD_NUMBER: _ClassVar[int]
@@ -2268,6 +2339,7 @@ class PipelineCall(_message.Message):
     FINALIZE_UPGRADE_FIELD_NUMBER: _ClassVar[int]
     FIND_BY_XATTR_FIELD_NUMBER: _ClassVar[int]
     FIND_IDENTITIES_FIELD_NUMBER: _ClassVar[int]
+    FIND_RETIRED_LABELS_FIELD_NUMBER: _ClassVar[int]
     FINISH_HOLD_FIELD_NUMBER: _ClassVar[int]
     GET_ATTACHMENTS_FIELD_NUMBER: _ClassVar[int]
     GET_ATTR_FIELD_NUMBER: _ClassVar[int]
@@ -2306,6 +2378,7 @@ class PipelineCall(_message.Message):
     LIST_SNAPSHOT_SCHEDULES_FIELD_NUMBER: _ClassVar[int]
     LIST_SOURCES_FIELD_NUMBER: _ClassVar[int]
     LIST_SUBTREE_FIELD_NUMBER: _ClassVar[int]
+    LIST_WRITABLE_DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
     LIST_XATTRS_FIELD_NUMBER: _ClassVar[int]
     LOOKUP_FIELD_NUMBER: _ClassVar[int]
     LOOKUP_INODE_FIELD_NUMBER: _ClassVar[int]
@@ -2394,6 +2467,7 @@ class PipelineCall(_message.Message):
     finalize_upgrade: FinalizeUpgradeRequest
     find_by_xattr: FindByXattrRequest
     find_identities: FindIdentitiesRequest
+    find_retired_labels: FindRetiredLabelsRequest
     finish_hold: FinishHoldRequest
     get_attachments: GetAttachmentsRequest
     get_attr: GetAttrRequest
@@ -2432,6 +2506,7 @@ class PipelineCall(_message.Message):
     list_snapshots: ListSnapshotsRequest
     list_sources: ListSourcesRequest
     list_subtree: ListSubtreeRequest
+    list_writable_directories: ListWritableDirectoriesRequest
     list_xattrs: ListXattrsRequest
     lookup: LookupRequest
     lookup_inode: GetAttrRequest
@@ -2485,7 +2560,7 @@ class PipelineCall(_message.Message):
     transact: TransactRequest
     unlink: UnlinkRequest
     write_content: WriteContentRequest
-    def __init__(self, id: _Optional[int] = ..., lookup: _Optional[_Union[LookupRequest, _Mapping]] = ..., get_attr: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., lookup_path: _Optional[_Union[LookupPathRequest, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., create: _Optional[_Union[CreateRequest, _Mapping]] = ..., set_attr: _Optional[_Union[SetAttrRequest, _Mapping]] = ..., unlink: _Optional[_Union[UnlinkRequest, _Mapping]] = ..., rename: _Optional[_Union[RenameRequest, _Mapping]] = ..., link: _Optional[_Union[LinkRequest, _Mapping]] = ..., remove_dir: _Optional[_Union[RemoveDirRequest, _Mapping]] = ..., symlink: _Optional[_Union[SymlinkRequest, _Mapping]] = ..., read_dir: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., transact: _Optional[_Union[TransactRequest, _Mapping]] = ..., batch_lookup: _Optional[_Union[BatchLookupRequest, _Mapping]] = ..., batch_get_attr: _Optional[_Union[BatchGetAttrRequest, _Mapping]] = ..., rename_subtree: _Optional[_Union[RenameRequest, _Mapping]] = ..., get_read_version: _Optional[_Union[GetReadVersionRequest, _Mapping]] = ..., register_mount: _Optional[_Union[RegisterMountRequest, _Mapping]] = ..., retire_mount: _Optional[_Union[RetireMountRequest, _Mapping]] = ..., get_mount: _Optional[_Union[GetMountRequest, _Mapping]] = ..., list_mounts: _Optional[_Union[ListMountsRequest, _Mapping]] = ..., get_quota_usage: _Optional[_Union[GetQuotaUsageRequest, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaRequest, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasRequest, _Mapping]] = ..., snapshot_subtree: _Optional[_Union[SnapshotSubtreeRequest, _Mapping]] = ..., retire_snapshot_subtree: _Optional[_Union[RetireSnapshotSubtreeRequest, _Mapping]] = ..., list_snapshots: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., get_xattr: _Optional[_Union[GetXattrRequest, _Mapping]] = ..., list_xattrs: _Optional[_Union[ListXattrsRequest, _Mapping]] = ..., set_xattr: _Optional[_Union[SetXattrRequest, _Mapping]] = ..., remove_xattr: _Optional[_Union[RemoveXattrRequest, _Mapping]] = ..., du: _Optional[_Union[DuRequest, _Mapping]] = ..., remove_subtree: _Optional[_Union[RemoveSubtreeRequest, _Mapping]] = ..., list_subtree: _Optional[_Union[ListSubtreeRequest, _Mapping]] = ..., open: _Optional[_Union[OpenRequest, _Mapping]] = ..., close: _Optional[_Union[CloseRequest, _Mapping]] = ..., create_session: _Optional[_Union[CreateSessionRequest, _Mapping]] = ..., renew_session: _Optional[_Union[RenewSessionRequest, _Mapping]] = ..., destroy_session: _Optional[_Union[DestroySessionRequest, _Mapping]] = ..., list_sessions: _Optional[_Union[ListSessionsRequest, _Mapping]] = ..., lookup_inode: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., set_lock: _Optional[_Union[SetLockRequest, _Mapping]] = ..., get_lock: _Optional[_Union[GetLockRequest, _Mapping]] = ..., lease_directory: _Optional[_Union[LeaseDirectoryRequest, _Mapping]] = ..., renew_directory_leases: _Optional[_Union[RenewDirectoryLeasesRequest, _Mapping]] = ..., batch_read_dir: _Optional[_Union[BatchReadDirRequest, _Mapping]] = ..., sync: _Optional[_Union[SyncRequest, _Mapping]] = ..., create_index: _Optional[_Union[CreateIndexRequest, _Mapping]] = ..., drop_index: _Optional[_Union[DropIndexRequest, _Mapping]] = ..., list_indexes: _Optional[_Union[ListIndexesRequest, _Mapping]] = ..., set_journal: _Optional[_Union[SetJournalRequest, _Mapping]] = ..., drop_journal: _Optional[_Union[JournalRequest, _Mapping]] = ..., get_journal: _Optional[_Union[JournalRequest, _Mapping]] = ..., read_changes: _Optional[_Union[ReadChangesRequest, _Mapping]] = ..., create_consumer: _Optional[_Union[CreateConsumerRequest, _Mapping]] = ..., drop_consumer: _Optional[_Union[DropConsumerRequest, _Mapping]] = ..., list_consumers: _Optional[_Union[JournalRequest, _Mapping]] = ..., claim_changes: _Optional[_Union[ClaimChangesRequest, _Mapping]] = ..., release_changes: _Optional[_Union[ReleaseChangesRequest, _Mapping]] = ..., write_content: _Optional[_Union[WriteContentRequest, _Mapping]] = ..., get_content: _Optional[_Union[GetContentRequest, _Mapping]] = ..., batch_get_content: _Optional[_Union[BatchGetContentRequest, _Mapping]] = ..., begin_uploads: _Optional[_Union[BeginUploadsRequest, _Mapping]] = ..., renew_uploads: _Optional[_Union[RenewUploadsRequest, _Mapping]] = ..., abort_uploads: _Optional[_Union[BlobsRequest, _Mapping]] = ..., list_released_blobs: _Optional[_Union[ListReleasedBlobsRequest, _Mapping]] = ..., acknowledge_blobs: _Optional[_Union[BlobsRequest, _Mapping]] = ..., begin_hold: _Optional[_Union[BeginHoldRequest, _Mapping]] = ..., finish_hold: _Optional[_Union[FinishHoldRequest, _Mapping]] = ..., list_holds: _Optional[_Union[ListHoldsRequest, _Mapping]] = ..., drop_hold: _Optional[_Union[DropHoldRequest, _Mapping]] = ..., get_blob_ownership: _Optional[_Union[GetBlobOwnershipRequest, _Mapping]] = ..., set_blob_ownership: _Optional[_Union[SetBlobOwnershipRequest, _Mapping]] = ..., set_snapshot_schedule: _Optional[_Union[SetSnapshotScheduleRequest, _Mapping]] = ..., list_snapshot_schedules: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., list_drafts: _Optional[_Union[ListDraftsRequest, _Mapping]] = ..., drop_draft: _Optional[_Union[DropDraftRequest, _Mapping]] = ..., attach_draft: _Optional[_Union[AttachDraftRequest, _Mapping]] = ..., stage_patch: _Optional[_Union[StagePatchRequest, _Mapping]] = ..., read_patch: _Optional[_Union[ReadPatchRequest, _Mapping]] = ..., mark_history: _Optional[_Union[MarkHistoryRequest, _Mapping]] = ..., check_history: _Optional[_Union[MountHistoryMark, _Mapping]] = ..., get_capabilities: _Optional[_Union[GetCapabilitiesRequest, _Mapping]] = ..., get_storage_format: _Optional[_Union[GetStorageFormatRequest, _Mapping]] = ..., finalize_upgrade: _Optional[_Union[FinalizeUpgradeRequest, _Mapping]] = ..., check_upgrade: _Optional[_Union[CheckUpgradeRequest, _Mapping]] = ..., narrow_snapshot: _Optional[_Union[NarrowSnapshotRequest, _Mapping]] = ..., configure_snapshots: _Optional[_Union[ConfigureSnapshotsRequest, _Mapping]] = ..., estimate_snapshot_space: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., create_fixed_snapshot: _Optional[_Union[CreateFixedSnapshotRequest, _Mapping]] = ..., resolve_version: _Optional[_Union[ResolveVersionRequest, _Mapping]] = ..., measure_snapshot_blobs: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., list_blobs: _Optional[_Union[ListBlobsRequest, _Mapping]] = ..., move_blobs: _Optional[_Union[MoveBlobsRequest, _Mapping]] = ..., get_blob_states: _Optional[_Union[BlobsRequest, _Mapping]] = ..., measure_retained_blobs: _Optional[_Union[MeasureRetainedBlobsRequest, _Mapping]] = ..., set_mount_storage: _Optional[_Union[SetMountStorageRequest, _Mapping]] = ..., set_mount_option: _Optional[_Union[SetMountOptionRequest, _Mapping]] = ..., get_write_limits: _Optional[_Union[GetWriteLimitsRequest, _Mapping]] = ..., get_attachments: _Optional[_Union[GetAttachmentsRequest, _Mapping]] = ..., find_by_xattr: _Optional[_Union[FindByXattrRequest, _Mapping]] = ..., purge_mount: _Optional[_Union[PurgeMountRequest, _Mapping]] = ..., restore_tables: _Optional[_Union[RestoreTablesRequest, _Mapping]] = ..., restore_mount: _Optional[_Union[RestoreMountRequest, _Mapping]] = ..., list_owned_objects: _Optional[_Union[ListOwnedObjectsRequest, _Mapping]] = ..., change_authority: _Optional[_Union[ChangeAuthorityRequest, _Mapping]] = ..., list_authorities: _Optional[_Union[ListAuthoritiesRequest, _Mapping]] = ..., change_source: _Optional[_Union[ChangeSourceRequest, _Mapping]] = ..., list_sources: _Optional[_Union[ListSourcesRequest, _Mapping]] = ..., find_identities: _Optional[_Union[FindIdentitiesRequest, _Mapping]] = ..., record_scan: _Optional[_Union[RecordScanRequest, _Mapping]] = ..., list_imports: _Optional[_Union[ListSourcesRequest, _Mapping]] = ..., list_kept_attributes: _Optional[_Union[ListKeptAttributesRequest, _Mapping]] = ..., apply: _Optional[_Union[ApplyRequest, _Mapping]] = ..., stat: _Optional[_Union[StatRequest, _Mapping]] = ..., list_path: _Optional[_Union[ListPathRequest, _Mapping]] = ..., async_leader: _Optional[int] = ..., identity: _Optional[_Union[CallerIdentity, _Mapping]] = ..., max_staleness_ms: _Optional[int] = ..., era: _Optional[int] = ..., principal: _Optional[str] = ..., max_response_bytes: _Optional[int] = ..., retry: bool = ..., on_behalf_of: _Optional[str] = ..., lease_holder: _Optional[int] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., lookup: _Optional[_Union[LookupRequest, _Mapping]] = ..., get_attr: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., lookup_path: _Optional[_Union[LookupPathRequest, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., create: _Optional[_Union[CreateRequest, _Mapping]] = ..., set_attr: _Optional[_Union[SetAttrRequest, _Mapping]] = ..., unlink: _Optional[_Union[UnlinkRequest, _Mapping]] = ..., rename: _Optional[_Union[RenameRequest, _Mapping]] = ..., link: _Optional[_Union[LinkRequest, _Mapping]] = ..., remove_dir: _Optional[_Union[RemoveDirRequest, _Mapping]] = ..., symlink: _Optional[_Union[SymlinkRequest, _Mapping]] = ..., read_dir: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., transact: _Optional[_Union[TransactRequest, _Mapping]] = ..., batch_lookup: _Optional[_Union[BatchLookupRequest, _Mapping]] = ..., batch_get_attr: _Optional[_Union[BatchGetAttrRequest, _Mapping]] = ..., rename_subtree: _Optional[_Union[RenameRequest, _Mapping]] = ..., get_read_version: _Optional[_Union[GetReadVersionRequest, _Mapping]] = ..., register_mount: _Optional[_Union[RegisterMountRequest, _Mapping]] = ..., retire_mount: _Optional[_Union[RetireMountRequest, _Mapping]] = ..., get_mount: _Optional[_Union[GetMountRequest, _Mapping]] = ..., list_mounts: _Optional[_Union[ListMountsRequest, _Mapping]] = ..., get_quota_usage: _Optional[_Union[GetQuotaUsageRequest, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaRequest, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasRequest, _Mapping]] = ..., snapshot_subtree: _Optional[_Union[SnapshotSubtreeRequest, _Mapping]] = ..., retire_snapshot_subtree: _Optional[_Union[RetireSnapshotSubtreeRequest, _Mapping]] = ..., list_snapshots: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., get_xattr: _Optional[_Union[GetXattrRequest, _Mapping]] = ..., list_xattrs: _Optional[_Union[ListXattrsRequest, _Mapping]] = ..., set_xattr: _Optional[_Union[SetXattrRequest, _Mapping]] = ..., remove_xattr: _Optional[_Union[RemoveXattrRequest, _Mapping]] = ..., du: _Optional[_Union[DuRequest, _Mapping]] = ..., remove_subtree: _Optional[_Union[RemoveSubtreeRequest, _Mapping]] = ..., list_subtree: _Optional[_Union[ListSubtreeRequest, _Mapping]] = ..., open: _Optional[_Union[OpenRequest, _Mapping]] = ..., close: _Optional[_Union[CloseRequest, _Mapping]] = ..., create_session: _Optional[_Union[CreateSessionRequest, _Mapping]] = ..., renew_session: _Optional[_Union[RenewSessionRequest, _Mapping]] = ..., destroy_session: _Optional[_Union[DestroySessionRequest, _Mapping]] = ..., list_sessions: _Optional[_Union[ListSessionsRequest, _Mapping]] = ..., lookup_inode: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., set_lock: _Optional[_Union[SetLockRequest, _Mapping]] = ..., get_lock: _Optional[_Union[GetLockRequest, _Mapping]] = ..., lease_directory: _Optional[_Union[LeaseDirectoryRequest, _Mapping]] = ..., renew_directory_leases: _Optional[_Union[RenewDirectoryLeasesRequest, _Mapping]] = ..., batch_read_dir: _Optional[_Union[BatchReadDirRequest, _Mapping]] = ..., sync: _Optional[_Union[SyncRequest, _Mapping]] = ..., create_index: _Optional[_Union[CreateIndexRequest, _Mapping]] = ..., drop_index: _Optional[_Union[DropIndexRequest, _Mapping]] = ..., list_indexes: _Optional[_Union[ListIndexesRequest, _Mapping]] = ..., set_journal: _Optional[_Union[SetJournalRequest, _Mapping]] = ..., drop_journal: _Optional[_Union[JournalRequest, _Mapping]] = ..., get_journal: _Optional[_Union[JournalRequest, _Mapping]] = ..., read_changes: _Optional[_Union[ReadChangesRequest, _Mapping]] = ..., create_consumer: _Optional[_Union[CreateConsumerRequest, _Mapping]] = ..., drop_consumer: _Optional[_Union[DropConsumerRequest, _Mapping]] = ..., list_consumers: _Optional[_Union[JournalRequest, _Mapping]] = ..., claim_changes: _Optional[_Union[ClaimChangesRequest, _Mapping]] = ..., release_changes: _Optional[_Union[ReleaseChangesRequest, _Mapping]] = ..., write_content: _Optional[_Union[WriteContentRequest, _Mapping]] = ..., get_content: _Optional[_Union[GetContentRequest, _Mapping]] = ..., batch_get_content: _Optional[_Union[BatchGetContentRequest, _Mapping]] = ..., begin_uploads: _Optional[_Union[BeginUploadsRequest, _Mapping]] = ..., renew_uploads: _Optional[_Union[RenewUploadsRequest, _Mapping]] = ..., abort_uploads: _Optional[_Union[BlobsRequest, _Mapping]] = ..., list_released_blobs: _Optional[_Union[ListReleasedBlobsRequest, _Mapping]] = ..., acknowledge_blobs: _Optional[_Union[BlobsRequest, _Mapping]] = ..., begin_hold: _Optional[_Union[BeginHoldRequest, _Mapping]] = ..., finish_hold: _Optional[_Union[FinishHoldRequest, _Mapping]] = ..., list_holds: _Optional[_Union[ListHoldsRequest, _Mapping]] = ..., drop_hold: _Optional[_Union[DropHoldRequest, _Mapping]] = ..., get_blob_ownership: _Optional[_Union[GetBlobOwnershipRequest, _Mapping]] = ..., set_blob_ownership: _Optional[_Union[SetBlobOwnershipRequest, _Mapping]] = ..., set_snapshot_schedule: _Optional[_Union[SetSnapshotScheduleRequest, _Mapping]] = ..., list_snapshot_schedules: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., list_drafts: _Optional[_Union[ListDraftsRequest, _Mapping]] = ..., drop_draft: _Optional[_Union[DropDraftRequest, _Mapping]] = ..., attach_draft: _Optional[_Union[AttachDraftRequest, _Mapping]] = ..., stage_patch: _Optional[_Union[StagePatchRequest, _Mapping]] = ..., read_patch: _Optional[_Union[ReadPatchRequest, _Mapping]] = ..., mark_history: _Optional[_Union[MarkHistoryRequest, _Mapping]] = ..., check_history: _Optional[_Union[MountHistoryMark, _Mapping]] = ..., find_retired_labels: _Optional[_Union[FindRetiredLabelsRequest, _Mapping]] = ..., list_writable_directories: _Optional[_Union[ListWritableDirectoriesRequest, _Mapping]] = ..., get_capabilities: _Optional[_Union[GetCapabilitiesRequest, _Mapping]] = ..., get_storage_format: _Optional[_Union[GetStorageFormatRequest, _Mapping]] = ..., finalize_upgrade: _Optional[_Union[FinalizeUpgradeRequest, _Mapping]] = ..., check_upgrade: _Optional[_Union[CheckUpgradeRequest, _Mapping]] = ..., narrow_snapshot: _Optional[_Union[NarrowSnapshotRequest, _Mapping]] = ..., configure_snapshots: _Optional[_Union[ConfigureSnapshotsRequest, _Mapping]] = ..., estimate_snapshot_space: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., create_fixed_snapshot: _Optional[_Union[CreateFixedSnapshotRequest, _Mapping]] = ..., resolve_version: _Optional[_Union[ResolveVersionRequest, _Mapping]] = ..., measure_snapshot_blobs: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., list_blobs: _Optional[_Union[ListBlobsRequest, _Mapping]] = ..., move_blobs: _Optional[_Union[MoveBlobsRequest, _Mapping]] = ..., get_blob_states: _Optional[_Union[BlobsRequest, _Mapping]] = ..., measure_retained_blobs: _Optional[_Union[MeasureRetainedBlobsRequest, _Mapping]] = ..., set_mount_storage: _Optional[_Union[SetMountStorageRequest, _Mapping]] = ..., set_mount_option: _Optional[_Union[SetMountOptionRequest, _Mapping]] = ..., get_write_limits: _Optional[_Union[GetWriteLimitsRequest, _Mapping]] = ..., get_attachments: _Optional[_Union[GetAttachmentsRequest, _Mapping]] = ..., find_by_xattr: _Optional[_Union[FindByXattrRequest, _Mapping]] = ..., purge_mount: _Optional[_Union[PurgeMountRequest, _Mapping]] = ..., restore_tables: _Optional[_Union[RestoreTablesRequest, _Mapping]] = ..., restore_mount: _Optional[_Union[RestoreMountRequest, _Mapping]] = ..., list_owned_objects: _Optional[_Union[ListOwnedObjectsRequest, _Mapping]] = ..., change_authority: _Optional[_Union[ChangeAuthorityRequest, _Mapping]] = ..., list_authorities: _Optional[_Union[ListAuthoritiesRequest, _Mapping]] = ..., change_source: _Optional[_Union[ChangeSourceRequest, _Mapping]] = ..., list_sources: _Optional[_Union[ListSourcesRequest, _Mapping]] = ..., find_identities: _Optional[_Union[FindIdentitiesRequest, _Mapping]] = ..., record_scan: _Optional[_Union[RecordScanRequest, _Mapping]] = ..., list_imports: _Optional[_Union[ListSourcesRequest, _Mapping]] = ..., list_kept_attributes: _Optional[_Union[ListKeptAttributesRequest, _Mapping]] = ..., apply: _Optional[_Union[ApplyRequest, _Mapping]] = ..., stat: _Optional[_Union[StatRequest, _Mapping]] = ..., list_path: _Optional[_Union[ListPathRequest, _Mapping]] = ..., async_leader: _Optional[int] = ..., identity: _Optional[_Union[CallerIdentity, _Mapping]] = ..., max_staleness_ms: _Optional[int] = ..., era: _Optional[int] = ..., principal: _Optional[str] = ..., max_response_bytes: _Optional[int] = ..., retry: bool = ..., on_behalf_of: _Optional[str] = ..., lease_holder: _Optional[int] = ...) -> None: ...
 
 class PipelineError(_message.Message):
     __slots__ = ["code", "message", "reason", "region_unavailable", "retryable", "step"]
@@ -2504,7 +2579,7 @@ class PipelineError(_message.Message):
     def __init__(self, code: _Optional[int] = ..., reason: _Optional[str] = ..., message: _Optional[str] = ..., retryable: bool = ..., step: _Optional[int] = ..., region_unavailable: bool = ...) -> None: ...
 
 class PipelineReply(_message.Message):
-    __slots__ = ["attachments", "authorities", "authority", "batch_get_attr", "batch_lookup", "batch_read_dir", "blob_move", "blob_ownership", "blob_page", "blob_states", "blobs", "capabilities", "changes", "check_history", "consumer", "consumers", "content", "contents", "draft", "drafts", "du", "error", "found", "get_attr", "get_lock", "hold", "holds", "id", "identities", "imports", "index", "indexes", "journal", "kept_attributes", "lease_directory", "list_path", "lookup", "mark_history", "mount", "mounts", "mutation", "owned_objects", "quota", "quotas", "read_dir", "read_dir_plus", "read_patch", "read_version", "released_blobs", "renew_directory_leases", "resolved_version", "restored_mount", "restored_tables", "retained_blobs", "scan_status", "session", "sessions", "set_lock", "snapshot", "snapshot_schedule", "snapshot_schedules", "snapshot_settings", "snapshot_space", "snapshots", "source", "sources", "stage_patch", "stat", "storage_format", "subtree", "sync", "transact", "upgrade_check", "uploads", "write_limits", "xattr", "xattrs"]
+    __slots__ = ["attachments", "authorities", "authority", "batch_get_attr", "batch_lookup", "batch_read_dir", "blob_move", "blob_ownership", "blob_page", "blob_states", "blobs", "capabilities", "changes", "check_history", "consumer", "consumers", "content", "contents", "draft", "drafts", "du", "error", "find_retired_labels", "found", "get_attr", "get_lock", "hold", "holds", "id", "identities", "imports", "index", "indexes", "journal", "kept_attributes", "lease_directory", "list_path", "list_writable_directories", "lookup", "mark_history", "mount", "mounts", "mutation", "owned_objects", "quota", "quotas", "read_dir", "read_dir_plus", "read_patch", "read_version", "released_blobs", "renew_directory_leases", "resolved_version", "restored_mount", "restored_tables", "retained_blobs", "scan_status", "session", "sessions", "set_lock", "snapshot", "snapshot_schedule", "snapshot_schedules", "snapshot_settings", "snapshot_space", "snapshots", "source", "sources", "stage_patch", "stat", "storage_format", "subtree", "sync", "transact", "upgrade_check", "uploads", "write_limits", "xattr", "xattrs"]
     ATTACHMENTS_FIELD_NUMBER: _ClassVar[int]
     AUTHORITIES_FIELD_NUMBER: _ClassVar[int]
     AUTHORITY_FIELD_NUMBER: _ClassVar[int]
@@ -2527,6 +2602,7 @@ class PipelineReply(_message.Message):
     DRAFT_FIELD_NUMBER: _ClassVar[int]
     DU_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
+    FIND_RETIRED_LABELS_FIELD_NUMBER: _ClassVar[int]
     FOUND_FIELD_NUMBER: _ClassVar[int]
     GET_ATTR_FIELD_NUMBER: _ClassVar[int]
     GET_LOCK_FIELD_NUMBER: _ClassVar[int]
@@ -2541,6 +2617,7 @@ class PipelineReply(_message.Message):
     KEPT_ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
     LEASE_DIRECTORY_FIELD_NUMBER: _ClassVar[int]
     LIST_PATH_FIELD_NUMBER: _ClassVar[int]
+    LIST_WRITABLE_DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
     LOOKUP_FIELD_NUMBER: _ClassVar[int]
     MARK_HISTORY_FIELD_NUMBER: _ClassVar[int]
     MOUNTS_FIELD_NUMBER: _ClassVar[int]
@@ -2604,6 +2681,7 @@ class PipelineReply(_message.Message):
     drafts: ListDraftsResponse
     du: DuResponse
     error: PipelineError
+    find_retired_labels: FindRetiredLabelsResponse
     found: FindByXattrResponse
     get_attr: GetAttrResponse
     get_lock: GetLockResponse
@@ -2618,6 +2696,7 @@ class PipelineReply(_message.Message):
     kept_attributes: ListKeptAttributesResponse
     lease_directory: LeaseDirectoryResponse
     list_path: ListPathResponse
+    list_writable_directories: ListWritableDirectoriesResponse
     lookup: LookupResponse
     mark_history: MountHistoryMark
     mount: MountInfo
@@ -2659,7 +2738,7 @@ class PipelineReply(_message.Message):
     write_limits: GetWriteLimitsResponse
     xattr: GetXattrResponse
     xattrs: ListXattrsResponse
-    def __init__(self, id: _Optional[int] = ..., lookup: _Optional[_Union[LookupResponse, _Mapping]] = ..., get_attr: _Optional[_Union[GetAttrResponse, _Mapping]] = ..., error: _Optional[_Union[PipelineError, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirPlusResponse, _Mapping]] = ..., mutation: _Optional[_Union[MutationResponse, _Mapping]] = ..., read_dir: _Optional[_Union[ReadDirResponse, _Mapping]] = ..., transact: _Optional[_Union[TransactResponse, _Mapping]] = ..., batch_lookup: _Optional[_Union[BatchLookupResponse, _Mapping]] = ..., batch_get_attr: _Optional[_Union[BatchGetAttrResponse, _Mapping]] = ..., read_version: _Optional[_Union[GetReadVersionResponse, _Mapping]] = ..., mount: _Optional[_Union[MountInfo, _Mapping]] = ..., mounts: _Optional[_Union[ListMountsResponse, _Mapping]] = ..., quota: _Optional[_Union[QuotaInfo, _Mapping]] = ..., quotas: _Optional[_Union[ListQuotasResponse, _Mapping]] = ..., snapshot: _Optional[_Union[SnapshotDetails, _Mapping]] = ..., snapshots: _Optional[_Union[ListSnapshotsResponse, _Mapping]] = ..., blob_ownership: _Optional[_Union[BlobOwnershipInfo, _Mapping]] = ..., snapshot_schedule: _Optional[_Union[SnapshotScheduleInfo, _Mapping]] = ..., snapshot_schedules: _Optional[_Union[ListSnapshotSchedulesResponse, _Mapping]] = ..., drafts: _Optional[_Union[ListDraftsResponse, _Mapping]] = ..., draft: _Optional[_Union[DraftDetails, _Mapping]] = ..., stage_patch: _Optional[_Union[StagePatchResponse, _Mapping]] = ..., read_patch: _Optional[_Union[ReadPatchResponse, _Mapping]] = ..., mark_history: _Optional[_Union[MountHistoryMark, _Mapping]] = ..., check_history: _Optional[_Union[CheckHistoryResponse, _Mapping]] = ..., capabilities: _Optional[_Union[GetCapabilitiesResponse, _Mapping]] = ..., storage_format: _Optional[_Union[StorageFormatInfo, _Mapping]] = ..., upgrade_check: _Optional[_Union[CheckUpgradeResponse, _Mapping]] = ..., restored_tables: _Optional[_Union[RestoreTablesResponse, _Mapping]] = ..., restored_mount: _Optional[_Union[RestoreMountResponse, _Mapping]] = ..., owned_objects: _Optional[_Union[ListOwnedObjectsResponse, _Mapping]] = ..., snapshot_settings: _Optional[_Union[SnapshotSettings, _Mapping]] = ..., snapshot_space: _Optional[_Union[EstimateSnapshotSpaceResponse, _Mapping]] = ..., resolved_version: _Optional[_Union[ResolveVersionResponse, _Mapping]] = ..., xattr: _Optional[_Union[GetXattrResponse, _Mapping]] = ..., xattrs: _Optional[_Union[ListXattrsResponse, _Mapping]] = ..., du: _Optional[_Union[DuResponse, _Mapping]] = ..., subtree: _Optional[_Union[ListSubtreeResponse, _Mapping]] = ..., session: _Optional[_Union[SessionInfo, _Mapping]] = ..., sessions: _Optional[_Union[ListSessionsResponse, _Mapping]] = ..., set_lock: _Optional[_Union[SetLockResponse, _Mapping]] = ..., get_lock: _Optional[_Union[GetLockResponse, _Mapping]] = ..., lease_directory: _Optional[_Union[LeaseDirectoryResponse, _Mapping]] = ..., renew_directory_leases: _Optional[_Union[RenewDirectoryLeasesResponse, _Mapping]] = ..., batch_read_dir: _Optional[_Union[BatchReadDirResponse, _Mapping]] = ..., sync: _Optional[_Union[SyncResponse, _Mapping]] = ..., index: _Optional[_Union[IndexInfo, _Mapping]] = ..., indexes: _Optional[_Union[ListIndexesResponse, _Mapping]] = ..., journal: _Optional[_Union[JournalResponse, _Mapping]] = ..., changes: _Optional[_Union[ChangesResponse, _Mapping]] = ..., consumer: _Optional[_Union[ConsumerInfo, _Mapping]] = ..., consumers: _Optional[_Union[ConsumersResponse, _Mapping]] = ..., content: _Optional[_Union[GetContentResponse, _Mapping]] = ..., contents: _Optional[_Union[BatchGetContentResponse, _Mapping]] = ..., uploads: _Optional[_Union[UploadsResponse, _Mapping]] = ..., blobs: _Optional[_Union[BlobsResponse, _Mapping]] = ..., released_blobs: _Optional[_Union[ListReleasedBlobsResponse, _Mapping]] = ..., hold: _Optional[_Union[HoldInfo, _Mapping]] = ..., holds: _Optional[_Union[ListHoldsResponse, _Mapping]] = ..., blob_page: _Optional[_Union[ListBlobsResponse, _Mapping]] = ..., blob_move: _Optional[_Union[BlobMoveInfo, _Mapping]] = ..., write_limits: _Optional[_Union[GetWriteLimitsResponse, _Mapping]] = ..., attachments: _Optional[_Union[GetAttachmentsResponse, _Mapping]] = ..., blob_states: _Optional[_Union[GetBlobStatesResponse, _Mapping]] = ..., retained_blobs: _Optional[_Union[MeasureRetainedBlobsResponse, _Mapping]] = ..., found: _Optional[_Union[FindByXattrResponse, _Mapping]] = ..., authority: _Optional[_Union[AuthorityInfo, _Mapping]] = ..., authorities: _Optional[_Union[ListAuthoritiesResponse, _Mapping]] = ..., source: _Optional[_Union[SourceInfo, _Mapping]] = ..., sources: _Optional[_Union[ListSourcesResponse, _Mapping]] = ..., identities: _Optional[_Union[FindIdentitiesResponse, _Mapping]] = ..., scan_status: _Optional[_Union[RecordScanResponse, _Mapping]] = ..., imports: _Optional[_Union[ListImportsResponse, _Mapping]] = ..., kept_attributes: _Optional[_Union[ListKeptAttributesResponse, _Mapping]] = ..., stat: _Optional[_Union[StatResponse, _Mapping]] = ..., list_path: _Optional[_Union[ListPathResponse, _Mapping]] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., lookup: _Optional[_Union[LookupResponse, _Mapping]] = ..., get_attr: _Optional[_Union[GetAttrResponse, _Mapping]] = ..., error: _Optional[_Union[PipelineError, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirPlusResponse, _Mapping]] = ..., mutation: _Optional[_Union[MutationResponse, _Mapping]] = ..., read_dir: _Optional[_Union[ReadDirResponse, _Mapping]] = ..., transact: _Optional[_Union[TransactResponse, _Mapping]] = ..., batch_lookup: _Optional[_Union[BatchLookupResponse, _Mapping]] = ..., batch_get_attr: _Optional[_Union[BatchGetAttrResponse, _Mapping]] = ..., read_version: _Optional[_Union[GetReadVersionResponse, _Mapping]] = ..., mount: _Optional[_Union[MountInfo, _Mapping]] = ..., mounts: _Optional[_Union[ListMountsResponse, _Mapping]] = ..., quota: _Optional[_Union[QuotaInfo, _Mapping]] = ..., quotas: _Optional[_Union[ListQuotasResponse, _Mapping]] = ..., snapshot: _Optional[_Union[SnapshotDetails, _Mapping]] = ..., snapshots: _Optional[_Union[ListSnapshotsResponse, _Mapping]] = ..., blob_ownership: _Optional[_Union[BlobOwnershipInfo, _Mapping]] = ..., snapshot_schedule: _Optional[_Union[SnapshotScheduleInfo, _Mapping]] = ..., snapshot_schedules: _Optional[_Union[ListSnapshotSchedulesResponse, _Mapping]] = ..., drafts: _Optional[_Union[ListDraftsResponse, _Mapping]] = ..., draft: _Optional[_Union[DraftDetails, _Mapping]] = ..., stage_patch: _Optional[_Union[StagePatchResponse, _Mapping]] = ..., read_patch: _Optional[_Union[ReadPatchResponse, _Mapping]] = ..., mark_history: _Optional[_Union[MountHistoryMark, _Mapping]] = ..., check_history: _Optional[_Union[CheckHistoryResponse, _Mapping]] = ..., find_retired_labels: _Optional[_Union[FindRetiredLabelsResponse, _Mapping]] = ..., list_writable_directories: _Optional[_Union[ListWritableDirectoriesResponse, _Mapping]] = ..., capabilities: _Optional[_Union[GetCapabilitiesResponse, _Mapping]] = ..., storage_format: _Optional[_Union[StorageFormatInfo, _Mapping]] = ..., upgrade_check: _Optional[_Union[CheckUpgradeResponse, _Mapping]] = ..., restored_tables: _Optional[_Union[RestoreTablesResponse, _Mapping]] = ..., restored_mount: _Optional[_Union[RestoreMountResponse, _Mapping]] = ..., owned_objects: _Optional[_Union[ListOwnedObjectsResponse, _Mapping]] = ..., snapshot_settings: _Optional[_Union[SnapshotSettings, _Mapping]] = ..., snapshot_space: _Optional[_Union[EstimateSnapshotSpaceResponse, _Mapping]] = ..., resolved_version: _Optional[_Union[ResolveVersionResponse, _Mapping]] = ..., xattr: _Optional[_Union[GetXattrResponse, _Mapping]] = ..., xattrs: _Optional[_Union[ListXattrsResponse, _Mapping]] = ..., du: _Optional[_Union[DuResponse, _Mapping]] = ..., subtree: _Optional[_Union[ListSubtreeResponse, _Mapping]] = ..., session: _Optional[_Union[SessionInfo, _Mapping]] = ..., sessions: _Optional[_Union[ListSessionsResponse, _Mapping]] = ..., set_lock: _Optional[_Union[SetLockResponse, _Mapping]] = ..., get_lock: _Optional[_Union[GetLockResponse, _Mapping]] = ..., lease_directory: _Optional[_Union[LeaseDirectoryResponse, _Mapping]] = ..., renew_directory_leases: _Optional[_Union[RenewDirectoryLeasesResponse, _Mapping]] = ..., batch_read_dir: _Optional[_Union[BatchReadDirResponse, _Mapping]] = ..., sync: _Optional[_Union[SyncResponse, _Mapping]] = ..., index: _Optional[_Union[IndexInfo, _Mapping]] = ..., indexes: _Optional[_Union[ListIndexesResponse, _Mapping]] = ..., journal: _Optional[_Union[JournalResponse, _Mapping]] = ..., changes: _Optional[_Union[ChangesResponse, _Mapping]] = ..., consumer: _Optional[_Union[ConsumerInfo, _Mapping]] = ..., consumers: _Optional[_Union[ConsumersResponse, _Mapping]] = ..., content: _Optional[_Union[GetContentResponse, _Mapping]] = ..., contents: _Optional[_Union[BatchGetContentResponse, _Mapping]] = ..., uploads: _Optional[_Union[UploadsResponse, _Mapping]] = ..., blobs: _Optional[_Union[BlobsResponse, _Mapping]] = ..., released_blobs: _Optional[_Union[ListReleasedBlobsResponse, _Mapping]] = ..., hold: _Optional[_Union[HoldInfo, _Mapping]] = ..., holds: _Optional[_Union[ListHoldsResponse, _Mapping]] = ..., blob_page: _Optional[_Union[ListBlobsResponse, _Mapping]] = ..., blob_move: _Optional[_Union[BlobMoveInfo, _Mapping]] = ..., write_limits: _Optional[_Union[GetWriteLimitsResponse, _Mapping]] = ..., attachments: _Optional[_Union[GetAttachmentsResponse, _Mapping]] = ..., blob_states: _Optional[_Union[GetBlobStatesResponse, _Mapping]] = ..., retained_blobs: _Optional[_Union[MeasureRetainedBlobsResponse, _Mapping]] = ..., found: _Optional[_Union[FindByXattrResponse, _Mapping]] = ..., authority: _Optional[_Union[AuthorityInfo, _Mapping]] = ..., authorities: _Optional[_Union[ListAuthoritiesResponse, _Mapping]] = ..., source: _Optional[_Union[SourceInfo, _Mapping]] = ..., sources: _Optional[_Union[ListSourcesResponse, _Mapping]] = ..., identities: _Optional[_Union[FindIdentitiesResponse, _Mapping]] = ..., scan_status: _Optional[_Union[RecordScanResponse, _Mapping]] = ..., imports: _Optional[_Union[ListImportsResponse, _Mapping]] = ..., kept_attributes: _Optional[_Union[ListKeptAttributesResponse, _Mapping]] = ..., stat: _Optional[_Union[StatResponse, _Mapping]] = ..., list_path: _Optional[_Union[ListPathResponse, _Mapping]] = ...) -> None: ...
 
 class PipelineRequest(_message.Message):
     __slots__ = ["calls", "horizon"]
@@ -3658,7 +3737,7 @@ class SetXattrRequest(_message.Message):
     def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., mount: _Optional[str] = ..., inode: _Optional[int] = ..., name: _Optional[bytes] = ..., value: _Optional[bytes] = ..., mode: _Optional[_Union[XattrMode, str]] = ...) -> None: ...
 
 class SnapshotDetails(_message.Message):
-    __slots__ = ["author", "created_at_ms", "exact", "expires_at_ms", "fixed", "label", "lineage", "message", "mount", "path", "read_version", "root_inode"]
+    __slots__ = ["author", "created_at_ms", "exact", "expires_at_ms", "fixed", "label", "lineage", "message", "mount", "path", "read_version", "root_inode", "shown_at"]
     AUTHOR_FIELD_NUMBER: _ClassVar[int]
     CREATED_AT_MS_FIELD_NUMBER: _ClassVar[int]
     EXACT_FIELD_NUMBER: _ClassVar[int]
@@ -3671,6 +3750,7 @@ class SnapshotDetails(_message.Message):
     PATH_FIELD_NUMBER: _ClassVar[int]
     READ_VERSION_FIELD_NUMBER: _ClassVar[int]
     ROOT_INODE_FIELD_NUMBER: _ClassVar[int]
+    SHOWN_AT_FIELD_NUMBER: _ClassVar[int]
     author: str
     created_at_ms: int
     exact: bool
@@ -3683,7 +3763,8 @@ class SnapshotDetails(_message.Message):
     path: bytes
     read_version: int
     root_inode: int
-    def __init__(self, mount: _Optional[str] = ..., root_inode: _Optional[int] = ..., read_version: _Optional[int] = ..., label: _Optional[str] = ..., created_at_ms: _Optional[int] = ..., expires_at_ms: _Optional[int] = ..., exact: bool = ..., fixed: bool = ..., path: _Optional[bytes] = ..., message: _Optional[str] = ..., author: _Optional[str] = ..., lineage: _Optional[_Union[VersionLineage, _Mapping]] = ...) -> None: ...
+    shown_at: int
+    def __init__(self, mount: _Optional[str] = ..., root_inode: _Optional[int] = ..., read_version: _Optional[int] = ..., label: _Optional[str] = ..., created_at_ms: _Optional[int] = ..., expires_at_ms: _Optional[int] = ..., exact: bool = ..., fixed: bool = ..., path: _Optional[bytes] = ..., message: _Optional[str] = ..., author: _Optional[str] = ..., lineage: _Optional[_Union[VersionLineage, _Mapping]] = ..., shown_at: _Optional[int] = ...) -> None: ...
 
 class SnapshotDiffRequest(_message.Message):
     __slots__ = ["directory", "from_version", "mount", "to_version"]
@@ -4107,14 +4188,16 @@ class UploadsResponse(_message.Message):
     def __init__(self, blobs: _Optional[_Iterable[bytes]] = ..., expires_at_ms: _Optional[int] = ...) -> None: ...
 
 class VersionLineage(_message.Message):
-    __slots__ = ["force", "parent_directory", "parents"]
+    __slots__ = ["branch", "force", "parent_directory", "parents"]
+    BRANCH_FIELD_NUMBER: _ClassVar[int]
     FORCE_FIELD_NUMBER: _ClassVar[int]
     PARENTS_FIELD_NUMBER: _ClassVar[int]
     PARENT_DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    branch: bool
     force: bool
     parent_directory: int
     parents: _containers.RepeatedScalarFieldContainer[int]
-    def __init__(self, parents: _Optional[_Iterable[int]] = ..., parent_directory: _Optional[int] = ..., force: bool = ...) -> None: ...
+    def __init__(self, parents: _Optional[_Iterable[int]] = ..., parent_directory: _Optional[int] = ..., force: bool = ..., branch: bool = ...) -> None: ...
 
 class WatchRequest(_message.Message):
     __slots__ = ["close", "id", "messages", "open"]

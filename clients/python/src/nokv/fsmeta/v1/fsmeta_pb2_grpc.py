@@ -580,6 +580,21 @@ class FSMetadataStub(object):
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.PatchAttempt.SerializeToString,
                 response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.PublishPatchResponse.FromString,
                 )
+        self.MergeVersions = channel.unary_stream(
+                '/nokv.fsmeta.v1.FSMetadata/MergeVersions',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MergeVersionsRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MergeVersionsResponse.FromString,
+                )
+        self.FindRetiredLabels = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/FindRetiredLabels',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FindRetiredLabelsRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FindRetiredLabelsResponse.FromString,
+                )
+        self.ListWritableDirectories = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/ListWritableDirectories',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListWritableDirectoriesRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListWritableDirectoriesResponse.FromString,
+                )
         self.MarkHistory = channel.unary_unary(
                 '/nokv.fsmeta.v1.FSMetadata/MarkHistory',
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MarkHistoryRequest.SerializeToString,
@@ -1554,6 +1569,28 @@ class FSMetadataServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def MergeVersions(self, request, context):
+        """Merges three versions of a tracked dataset into one that has no label and expires. It needs only read access. Responses
+        report progress, and the last one has `done`. Errors: SNAPSHOT_NOT_FOUND, NOT_FOUND, TOO_LARGE, MOUNT_NOT_FOUND, MOUNT_RETIRED, CLOSED.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def FindRetiredLabels(self, request, context):
+        """Returns which of some labels of a path were retired. Errors: NOT_FOUND, TOO_LARGE, MOUNT_NOT_FOUND.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ListWritableDirectories(self, request, context):
+        """Lists the outermost directories that the caller's grants allow to change. Errors: MOUNT_NOT_FOUND.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def MarkHistory(self, request, context):
         """Stores a mark after all commits so far. Errors: MOUNT_NOT_FOUND, MOUNT_RETIRED.
         """
@@ -2291,6 +2328,21 @@ def add_FSMetadataServicer_to_server(servicer, server):
                     servicer.PublishPatch,
                     request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.PatchAttempt.FromString,
                     response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.PublishPatchResponse.SerializeToString,
+            ),
+            'MergeVersions': grpc.unary_stream_rpc_method_handler(
+                    servicer.MergeVersions,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MergeVersionsRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MergeVersionsResponse.SerializeToString,
+            ),
+            'FindRetiredLabels': grpc.unary_unary_rpc_method_handler(
+                    servicer.FindRetiredLabels,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FindRetiredLabelsRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FindRetiredLabelsResponse.SerializeToString,
+            ),
+            'ListWritableDirectories': grpc.unary_unary_rpc_method_handler(
+                    servicer.ListWritableDirectories,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListWritableDirectoriesRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListWritableDirectoriesResponse.SerializeToString,
             ),
             'MarkHistory': grpc.unary_unary_rpc_method_handler(
                     servicer.MarkHistory,
@@ -4326,6 +4378,57 @@ class FSMetadata(object):
         return grpc.experimental.unary_stream(request, target, '/nokv.fsmeta.v1.FSMetadata/PublishPatch',
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.PatchAttempt.SerializeToString,
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.PublishPatchResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def MergeVersions(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_stream(request, target, '/nokv.fsmeta.v1.FSMetadata/MergeVersions',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MergeVersionsRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MergeVersionsResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def FindRetiredLabels(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/FindRetiredLabels',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FindRetiredLabelsRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FindRetiredLabelsResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def ListWritableDirectories(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/ListWritableDirectories',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListWritableDirectoriesRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListWritableDirectoriesResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

@@ -34,6 +34,7 @@ import io.nokv.server.cli.transfer.BackupCommand;
 import io.nokv.server.cli.transfer.DiffCommand;
 import io.nokv.server.cli.transfer.ExportCommand;
 import io.nokv.server.cli.transfer.HoldCommand;
+import io.nokv.server.cli.transfer.HookCommand;
 import io.nokv.server.cli.transfer.ImportCommand;
 import io.nokv.server.cli.transfer.LoadCommand;
 import io.nokv.server.cli.transfer.LogCommand;
@@ -89,7 +90,7 @@ final class NokvCommand implements Runnable, Terminal.Owner {
             new Group("Version datasets",
                     List.of(TrackCommand.class, PushCommand.class, PullCommand.class, MergeCommand.class,
                             LogCommand.class, DiffCommand.class,
-                            PruneCommand.class, SnapshotCommand.class, DraftCommand.class)),
+                            PruneCommand.class, HookCommand.class, SnapshotCommand.class, DraftCommand.class)),
             new Group("Serve files", List.of(FuseCommand.class, S3Command.class, BlobsCommand.class)),
             new Group("Work in a team", List.of(SecureCommand.class, LoginCommand.class, LogoutCommand.class)),
             new Group("Manage the namespace",

@@ -2,6 +2,8 @@ package io.nokv.server.versioning;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nokv.fsmeta.merge.Digest;
+import io.nokv.fsmeta.merge.Item;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

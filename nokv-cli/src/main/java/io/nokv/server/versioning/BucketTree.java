@@ -1,6 +1,9 @@
 package io.nokv.server.versioning;
 
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.merge.Digest;
+import io.nokv.fsmeta.merge.Item;
+import io.nokv.fsmeta.merge.RelativePaths;
 import io.nokv.load.bucket.BucketListing;
 import io.nokv.load.bucket.S3Address;
 import java.io.ByteArrayOutputStream;

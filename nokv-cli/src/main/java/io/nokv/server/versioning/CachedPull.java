@@ -1,5 +1,6 @@
 package io.nokv.server.versioning;
 
+import io.nokv.fsmeta.merge.Moves;
 import java.io.IOException;
 import java.nio.file.Files;
 
@@ -20,7 +21,7 @@ public final class CachedPull {
                 throw new IOException("the Python package has changed the base of " + path.relative()
                         + " since its last push or pull");
             }
-            return new Pull(folder, state, options, setting.transfers()).run(0, pointer.version());
+            return new Pull(folder, state, options, setting.transfers()).run(0, state.cachedVersion());
         }
     }
 }

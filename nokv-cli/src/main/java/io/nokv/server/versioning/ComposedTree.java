@@ -1,12 +1,12 @@
 package io.nokv.server.versioning;
 
 import io.nokv.fsmeta.api.Stat;
+import io.nokv.fsmeta.merge.Item;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -33,10 +33,6 @@ final class ComposedTree extends FileTree {
             items.put(path, item.withStamp(0, 0, true).withStorage(Item.Storage.PUSHED));
             sources.put(path, from);
         }
-    }
-
-    Set<StoredTree> storedSources() {
-        return Set.copyOf(sources.values());
     }
 
     private FileTree source(String path) {

@@ -2,6 +2,7 @@ package io.nokv.server.versioning;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CommitLabel;
@@ -11,16 +12,24 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.HistoryMark;
+import io.nokv.fsmeta.api.Lineage;
+import io.nokv.fsmeta.api.MergeOptions.Winner;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.PatchBatch;
 import io.nokv.fsmeta.api.PatchEdit;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.TreeRef;
+import io.nokv.fsmeta.api.VersionMerge;
+import io.nokv.fsmeta.client.PatchCommits;
+import io.nokv.fsmeta.merge.Item;
+import io.nokv.fsmeta.merge.TreeDigest;
 import io.nokv.fsmeta.merge.VersionHistory;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 public record Dataset(MountContents contents, EntryPath path, EntryPath top) {
     /** The reasons for which the server cannot compare two versions, so that the caller must list them. */
     static final Set<Reason> CANNOT_COMPARE = Set.of(Reason.VERSION_TOO_OLD, Reason.UNSUPPORTED, Reason.NOT_FOUND,
-            Reason.TOO_LARGE, Reason.OVERLOADED);
+            Reason.TOO_LARGE, Reason.OVERLOADED, Reason.PERMISSION_DENIED);
     private static final int MAX_COMPARED_LABELS = 16;
 
     public Dataset(MountContents contents, EntryPath path) {
@@ -53,6 +62,11 @@ public record Dataset(MountContents contents, EntryPath path, EntryPath top) {
 
     boolean isPart() {
         return !path.equals(top);
+    }
+
+    /** Returns the path relative to {@link #top}. */
+    private String part() {
+        return isPart() ? new String(path.bytes(), UTF_8).substring(new String(top.bytes(), UTF_8).length() + 1) : "";
     }
 
     /** Returns the inode that the directory has in a fixed snapshot, or 0 if it lacks that part. */
@@ -72,7 +86,7 @@ public record Dataset(MountContents contents, EntryPath path, EntryPath top) {
         if (!isPart()) {
             return edits;
         }
-        String prefix = new String(path.bytes(), UTF_8).substring(new String(top.bytes(), UTF_8).length() + 1) + "/";
+        String prefix = part() + "/";
         return edits.stream().map(edit -> new PatchEdit(edit.kind(), prefix + edit.path(),
                 edit.kind() == PatchEdit.Kind.RENAME ? prefix + edit.target() : edit.target(), edit.mode(), edit.uid(),
                 edit.mtimeNs(), edit.content(), edit.gid(), edit.value())).toList();
@@ -111,7 +125,75 @@ public record Dataset(MountContents contents, EntryPath path, EntryPath top) {
 
     /** Returns the {@link TreeDigest} of a version, or the empty text if a file has no recorded SHA-256. */
     public String digestOf(SnapshotInfo version) throws IOException {
-        return TreeDigest.of(list(version, new FolderRecord()));
+        return list(version, new FolderRecord()).digest();
+    }
+
+    /** Merges versions on the server. That needs only read access, and publishes nothing. */
+    public VersionMerge.Result merge(SnapshotInfo base, SnapshotInfo ours, SnapshotInfo theirs, Winner winner)
+            throws IOException {
+        requireBranches("merge versions of " + path, "");
+        return namespace().drafts().mergeVersions(mount(),
+                new VersionMerge(requireTop(), part(), refOf(base), refOf(ours), refOf(theirs), winner), _ -> {});
+    }
+
+    private static TreeRef refOf(SnapshotInfo version) {
+        return new TreeRef(version.mount(), version.rootInode(), version.readVersion());
+    }
+
+    private long requireTop() throws IOException {
+        long directory = find(top, 0);
+        if (directory == 0) {
+            throw new IOException("the directory " + top
+                    + " has been removed; restore it with nokv trash restore, or push a change to create it again");
+        }
+        return directory;
+    }
+
+    /** Returns whether the server has versions that the path does not show. An earlier one would ignore that request. */
+    public boolean hasBranches() {
+        return namespace().storageFormat().active() >= FormatFeature.BRANCH_VERSIONS.format();
+    }
+
+    void requireBranches(String action, String remedy) throws IOException {
+        if (!hasBranches()) {
+            throw new IOException(
+                    "the server cannot " + action + " before storage format " + FormatFeature.BRANCH_VERSIONS.format()
+                            + "; an administrator can finalize its upgrade with nokv upgrade" + remedy);
+        }
+    }
+
+    /** Returns the label that the path shows, or null. */
+    public @Nullable SnapshotInfo shown() {
+        return SnapshotInfo.shown(versions());
+    }
+
+    /** Gives the live directory the tree of a label. */
+    public void show(SnapshotInfo label, boolean force) throws IOException {
+        requireBranches("make " + top + " show " + label.label(), "");
+        publishAsIs(label, new CommitLabel("", "", ""), force, false);
+    }
+
+    /** Publishes a label or a trial as a new version with the same tree. */
+    public SnapshotInfo publish(SnapshotInfo version, CommitLabel label, boolean force, boolean isBranch)
+            throws IOException {
+        publishAsIs(version, label, force, isBranch);
+        return version(label.name());
+    }
+
+    private void publishAsIs(SnapshotInfo parent, CommitLabel label, boolean force, boolean isBranch)
+            throws IOException {
+        SecureRandom random = new SecureRandom();
+        Patch patch = new Patch(requireTop(), random.nextLong(), random.nextLong(), 0, label,
+                new Lineage(List.of(parent.readVersion()), parent.rootInode(), force, isBranch));
+        namespace().drafts().stagePatch(mount(), patch, 0, List.of());
+        PatchCommits.publish(namespace(), mount(), patch);
+    }
+
+    /** Returns whether a user has retired a label of this name. */
+    boolean isRetired(VersionName name) {
+        return history().nodes().stream().anyMatch(node -> node.snapshot() == null && node.version() == name.version())
+                || (hasBranches()
+                        && !namespace().drafts().retiredLabels(mount(), top, List.of(name.label())).isEmpty());
     }
 
     /** Returns the size of the files of each version. */
@@ -205,9 +287,13 @@ public record Dataset(MountContents contents, EntryPath path, EntryPath top) {
      */
     public @Nullable SnapshotInfo snapshotOf(long directory, long version) {
         List<SnapshotInfo> candidates = namespace().snapshots(mount()).stream()
-                .filter(one -> one.fixed() != null && one.readVersion() <= version
+                .filter(one -> one.fixed() != null
+                        && (one.readVersion() == version
+                                || (one.shownAt() != SnapshotInfo.Fixed.NEVER && one.readVersion() < version))
                         && (one.rootInode() == directory || path.startsWith(one.fixed().path())))
-                .sorted(Comparator.comparingLong(SnapshotInfo::readVersion).reversed()).limit(MAX_COMPARED_LABELS)
+                .sorted(Comparator.<SnapshotInfo, Boolean>comparing(one -> one.readVersion() == version)
+                        .thenComparingLong(SnapshotInfo::shownAt).reversed())
+                .limit(MAX_COMPARED_LABELS)
                 .toList();
         for (SnapshotInfo one : candidates) {
             try {

@@ -1,6 +1,8 @@
 package io.nokv.server.versioning;
 
 import io.nokv.base.error.WarningCode;
+import io.nokv.fsmeta.merge.Digest;
+import io.nokv.fsmeta.merge.Item;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;

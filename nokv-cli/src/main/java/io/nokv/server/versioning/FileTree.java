@@ -1,6 +1,9 @@
 package io.nokv.server.versioning;
 
 import io.nokv.content.MissingBytesException;
+import io.nokv.fsmeta.merge.Digest;
+import io.nokv.fsmeta.merge.Item;
+import io.nokv.fsmeta.merge.RelativePaths;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

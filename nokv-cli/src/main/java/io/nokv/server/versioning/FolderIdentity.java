@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  * The directory that a base describes. It binds a base that is stored elsewhere, without a write to the folder.
  *
  * @param inode 0 for a base of release 0.6.0, which names no directory
- * @param birthNs for such a base, the time at which it was written
+ * @param birthNs for such a base, the time at which it was written. The Python package stores the negative of that time
  */
 record FolderIdentity(long inode, long birthNs) {
     static final FolderIdentity NONE = new FolderIdentity(0, 0);
@@ -35,7 +35,7 @@ record FolderIdentity(long inode, long birthNs) {
         }
         boolean isSameAge = recorded.inode == 0
                 ? birthNs <= recorded.birthNs && folder.items.keySet().stream().anyMatch(record.base::containsKey)
-                : birthNs == recorded.birthNs;
+                : recorded.birthNs < 0 ? birthNs <= -recorded.birthNs : birthNs == recorded.birthNs;
         return (birthNs > 0 && isSameAge)
                 || Stream.concat(record.base.entrySet().stream(), record.hashed.changed().entrySet().stream())
                         .anyMatch(entry -> folder.items.containsKey(entry.getKey())

@@ -1,6 +1,7 @@
 package io.nokv.server.versioning;
 
 import io.nokv.fsmeta.api.HistoryMark;
+import io.nokv.fsmeta.merge.Item;
 import java.security.SecureRandom;
 import java.util.NavigableMap;
 import java.util.Set;

@@ -4,6 +4,8 @@ import io.nokv.fsmeta.api.HistoryMark;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.PatchBatch;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.merge.Item;
+import io.nokv.fsmeta.merge.RelativePaths;
 import io.nokv.server.project.Environment;
 import io.nokv.server.versioning.FolderRecord.Provenance;
 import java.io.IOException;
@@ -147,13 +149,12 @@ public final class FolderState implements AutoCloseable {
     /** Locks and reads the state of a tracked path for a pull without the server. Fails unless a version's listing is cached. */
     static FolderState offline(TrackedPath path, Pointer pointer, boolean isDryRun, Transfers.Listener listener)
             throws IOException {
-        Path link = new CachedListings(path.stateDirectory()).find(pointer.version());
-        FolderRecord listing = link == null ? null : StateFile.read(link);
-        if (link == null || listing == null || listing.provenance != Provenance.OWN
-                || listing.listedVersion != pointer.version()) {
+        CachedListings.Found found = new CachedListings(path.stateDirectory()).find(pointer.name());
+        if (found == null) {
             throw new IOException("the version " + pointer.label() + " is not cached");
         }
-        Path file = CachedListings.stateOf(link);
+        FolderRecord listing = found.record();
+        Path file = CachedListings.stateOf(found.link());
         FolderLock lock = isDryRun ? null : FolderLock.acquire(file.resolveSibling(PREFIX + ".lock"));
         try {
             FolderState state = new FolderState(file, StateFile.read(file), null, listener, lock);
@@ -168,6 +169,17 @@ public final class FolderState implements AutoCloseable {
             }
             throw e;
         }
+    }
+
+    /** Reads the state of a tracked path's last push or pull, without the server and without a lock. Returns null if there is none. */
+    static @Nullable FolderState last(TrackedPath path, Transfers.Listener listener) throws IOException {
+        Path file = StateFile.findLast(path.stateDirectory());
+        return file == null ? null : new FolderState(file, StateFile.read(file), null, listener, null);
+    }
+
+    /** Returns the version that a pull without the server brings. */
+    long cachedVersion() {
+        return Objects.requireNonNull(cachedListing).listedVersion;
     }
 
     private Dataset dataset() {
@@ -232,9 +244,6 @@ public final class FolderState implements AutoCloseable {
             } else {
                 record.baseVersion = record.baseVersion == 0 ? 0 : label.readVersion();
                 record.discardListing();
-            }
-            if (lock != null) {
-                new CachedListings(file.resolveSibling(".")).clear();
             }
         }
         record.databaseId = database == 0 ? record.databaseId : database;

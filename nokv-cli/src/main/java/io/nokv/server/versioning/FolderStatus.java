@@ -2,6 +2,8 @@ package io.nokv.server.versioning;
 
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.TreeRef;
+import io.nokv.fsmeta.merge.Item;
+import io.nokv.fsmeta.merge.RelativePaths;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableMap;

@@ -2,11 +2,14 @@ package io.nokv.server.versioning;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nokv.fsmeta.merge.RelativePaths;
 import io.nokv.server.project.Environment;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,7 +26,7 @@ public record GitCommand(Path directory, Environment environment) {
     }
 
     /** Returns the records of a command whose output is separated by NUL characters. */
-    List<String> records(String... arguments) throws IOException {
+    public List<String> records(String... arguments) throws IOException {
         return Stream.of(run(arguments).split("\0", -1)).filter(one -> !one.isEmpty()).toList();
     }
 
@@ -67,16 +70,51 @@ public record GitCommand(Path directory, Environment environment) {
         }
     }
 
+    /** Returns the texts of blobs by their ids. It omits those that are too large for a pointer. */
+    Map<String, String> readSmallBlobs(Collection<String> ids) throws IOException {
+        StringBuilder small = new StringBuilder();
+        for (String line : new String(run(String.join("\n", ids), List.of("cat-file", "--batch-check")), UTF_8).lines()
+                .toList()) {
+            String[] fields = line.split(" ", -1);
+            if (fields.length != 3) {
+                throw new IOException("Git cannot read a pointer: " + line + "; fetch the repository again");
+            } else if (Long.parseLong(fields[2]) <= FolderTarget.MAX_BYTES) {
+                small.append(fields[0]).append('\n');
+            }
+        }
+        Map<String, String> texts = new HashMap<>();
+        byte[] output = run(small.toString(), List.of("cat-file", "--batch"));
+        for (int at = 0; at < output.length;) {
+            int start = at;
+            while (output[at] != '\n') {
+                at++;
+            }
+            String[] header = new String(output, start, at - start, UTF_8).split(" ", -1);
+            int size = Integer.parseInt(header[2]);
+            texts.put(header[0], new String(output, at + 1, size, UTF_8));
+            at += size + 2;
+        }
+        return texts;
+    }
+
+    /** Returns the output of a command that exits with 1 if it finds nothing. */
+    String query(String... arguments) throws IOException {
+        return new String(run("", List.of(arguments), Set.of(0, 1)), UTF_8).strip();
+    }
+
+    /** Returns the command for the top of the work tree. */
+    public GitCommand atTop() throws IOException {
+        return new GitCommand(directory.resolve(run("rev-parse", "--show-cdup").stripTrailing()).normalize(),
+                environment);
+    }
+
     public boolean isInRepository() throws IOException {
         return GitRepository.around(directory) != null;
     }
 
     /** Returns the commit that a revision names, or null if Git has none. */
     public @Nullable String findCommit(String revision) throws IOException {
-        String id = new String(
-                run("", List.of("rev-parse", "--verify", "--quiet", "--end-of-options", revision + "^{commit}"),
-                        Set.of(0, 1)),
-                UTF_8).strip();
+        String id = query("rev-parse", "--verify", "--quiet", "--end-of-options", revision + "^{commit}");
         return id.isEmpty() ? null : id;
     }
 

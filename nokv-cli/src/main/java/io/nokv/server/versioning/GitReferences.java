@@ -11,7 +11,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -135,33 +134,13 @@ public final class GitReferences {
     }
 
     private void readBlobs(GitCommand git) throws IOException {
-        StringBuilder small = new StringBuilder();
-        for (String line : new String(git.run(String.join("\n", blobs.keySet()), List.of("cat-file", "--batch-check")),
-                UTF_8)
-                .lines()
-                .toList()) {
-            String[] fields = line.split(" ", -1);
-            if (fields.length != 3) {
-                throw new IOException("Git cannot read a pointer: " + line + "; fetch the repository again");
-            } else if (Long.parseLong(fields[2]) <= FolderTarget.MAX_BYTES) {
-                small.append(fields[0]).append('\n');
-            } else {
-                unreadable.addAll(Objects.requireNonNull(blobs.get(fields[0])));
+        Map<String, String> texts = git.readSmallBlobs(blobs.keySet());
+        blobs.forEach((id, paths) -> {
+            String text = texts.get(id);
+            if (text == null || !add(text)) {
+                unreadable.addAll(paths);
             }
-        }
-        byte[] output = git.run(small.toString(), List.of("cat-file", "--batch"));
-        for (int at = 0; at < output.length;) {
-            int start = at;
-            while (output[at] != '\n') {
-                at++;
-            }
-            String[] header = new String(output, start, at - start, UTF_8).split(" ", -1);
-            int size = Integer.parseInt(header[2]);
-            if (!add(new String(output, at + 1, size, UTF_8))) {
-                unreadable.addAll(Objects.requireNonNull(blobs.get(header[0])));
-            }
-            at += size + 2;
-        }
+        });
     }
 
     /** Adds the versions of a pointer, and returns whether it names any. */

@@ -44,7 +44,7 @@ record GitRepository(Path workTree, Path directory) {
     }
 
     /** Returns the directory that all work trees share. */
-    private Path commonDirectory() throws IOException {
+    Path commonDirectory() throws IOException {
         Path link = directory.resolve("commondir");
         return directory.resolve(Files.isRegularFile(link) ? text(link).strip() : "");
     }

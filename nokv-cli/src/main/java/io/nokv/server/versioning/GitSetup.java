@@ -3,6 +3,7 @@ package io.nokv.server.versioning;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.base.error.WarningCode;
+import io.nokv.fsmeta.merge.RelativePaths;
 import io.nokv.server.project.Environment;
 import io.nokv.server.project.Project;
 import java.io.IOException;
@@ -36,6 +37,7 @@ public final class GitSetup {
         addLine(path.root().resolve(ATTRIBUTES), ATTRIBUTE);
         addLine(path.root().resolve(ATTRIBUTES), IGNORE_ATTRIBUTE);
         exclude(path, listener);
+        installHooks(path, environment, listener);
         if (GitRepository.around(path.directory()) == null) {
             return;
         }
@@ -127,11 +129,28 @@ public final class GitSetup {
             if (repository != null && (!repository.hasSetting("\\[merge \"nokv\"]")
                     || repository.hasSetting("driver = (nokv|'[^ ]*')" + Pattern.quote(DRIVER_ARGUMENTS)))) {
                 new GitCommand(path.directory(), environment).run("config", "merge.nokv.driver",
-                        program(environment) + DRIVER_ARGUMENTS + MARK_CONFLICT);
+                        program(environment).replace("%", "%%") + DRIVER_ARGUMENTS + MARK_CONFLICT);
             }
         } catch (IOException e) {
             listener.warn(WarningCode.GIT_SETUP,
                     "Git will not merge pointers by itself, so run nokv merge after a conflict: "
+                            + e.getMessage());
+        }
+    }
+
+    static void installHooks(TrackedPath path, Environment environment, Transfers.Listener listener) {
+        try {
+            GitRepository repository = GitRepository.around(path.directory());
+            Path attributes = path.root().resolve(ATTRIBUTES);
+            // A repository that does not track the project only happens to be around it.
+            if (repository != null && (repository.workTree().equals(path.root().toRealPath())
+                    || (Files.exists(attributes) && GitRepository.tracks(attributes)))) {
+                GitHooks.install(repository, new GitCommand(path.directory(), environment), program(environment),
+                        listener);
+            }
+        } catch (IOException e) {
+            listener.warn(WarningCode.GIT_SETUP,
+                    "cannot install Git's hooks, so run nokv push before git push, and nokv pull after a checkout: "
                             + e.getMessage());
         }
     }
@@ -141,8 +160,7 @@ public final class GitSetup {
         return launcher == null || Stream.of(Objects.toString(environment.get("PATH"), "").split(":", -1))
                 .anyMatch(directory -> directory.startsWith("/") && Files.isExecutable(Path.of(directory, "nokv")))
                         ? "nokv"
-                        : "'" + Path.of(launcher).toAbsolutePath().toString().replace("'", "'\\''").replace("%", "%%")
-                                + "'";
+                        : "'" + Path.of(launcher).toAbsolutePath().toString().replace("'", "'\\''") + "'";
     }
 
     /** Returns whether the executable bits of a path's files mean anything. Git has tested that for its repository. */

@@ -9,6 +9,9 @@ import io.nokv.fsmeta.api.PatchBatch;
 import io.nokv.fsmeta.api.PatchEdit;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.TreeRef;
+import io.nokv.fsmeta.merge.Digest;
+import io.nokv.fsmeta.merge.Item;
+import io.nokv.fsmeta.merge.RelativePaths;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -113,6 +117,28 @@ final class KnownContents {
     boolean has(String path) {
         Digest digest = plan.folder.item(path).digest();
         return stored.containsKey(digest) || staged.containsKey(digest);
+    }
+
+    /** Runs a task for known files. It reads the stored contents in batches before. */
+    void forEach(List<String> paths, Transfers transfers, Transfers.Task task) throws IOException {
+        Map<StoredTree, Map<String, List<String>>> bySource = new HashMap<>();
+        List<String> others = new ArrayList<>();
+        for (String path : paths) {
+            StoredFile equal = stored.get(plan.folder.item(path).digest());
+            (equal == null
+                    ? others
+                    : bySource.computeIfAbsent(equal.tree, _ -> new TreeMap<>()).computeIfAbsent(equal.path,
+                            _ -> new ArrayList<>()))
+                    .add(path);
+        }
+        transfers.forEach(others, task);
+        for (Map.Entry<StoredTree, Map<String, List<String>>> source : bySource.entrySet()) {
+            source.getKey().forEachLoaded(List.copyOf(source.getValue().keySet()), transfers, from -> {
+                for (String path : Objects.requireNonNull(source.getValue().get(from))) {
+                    task.run(path);
+                }
+            });
+        }
     }
 
     Content content(String path) {

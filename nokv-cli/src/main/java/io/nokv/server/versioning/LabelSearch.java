@@ -5,6 +5,8 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.Stat;
+import io.nokv.fsmeta.merge.Digest;
+import io.nokv.fsmeta.merge.Item;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;

@@ -2,6 +2,9 @@ package io.nokv.server.versioning;
 
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.merge.Digest;
+import io.nokv.fsmeta.merge.Item;
+import io.nokv.fsmeta.merge.Moves;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;

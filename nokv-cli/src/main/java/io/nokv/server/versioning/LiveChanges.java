@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.Stat;
+import io.nokv.fsmeta.merge.Item;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,12 +15,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The search for the changes of a dataset's live directory that no label holds, and that a new version would discard. The
  * server repeats it in the commit. This one lets a push fail before it uploads, and serves dry runs.
  */
-record LiveChanges(Dataset dataset, StoredTree live, ComposedTree tree, List<StoredTree> parents, FolderRecord record,
+record LiveChanges(Dataset dataset, StoredTree live, @Nullable SnapshotInfo shown, ComposedTree tree, StoredTree parent,
+        FolderRecord record,
         Transfers transfers) {
     /** Returns the paths whose unlabelled changes the new version would discard. */
     SortedSet<String> lost() throws IOException {
@@ -28,24 +31,23 @@ record LiveChanges(Dataset dataset, StoredTree live, ComposedTree tree, List<Sto
         return lost;
     }
 
-    /** Returns the paths at which the live directory differs from its last label, unless it was rolled back to another one. */
+    /** Returns the paths at which the live directory differs from the label that it shows. */
     private Set<String> unlabelledChanges() throws IOException {
-        SnapshotInfo last = dataset.versions(live.directory).stream().filter(one -> one.readVersion() <= live.version)
-                .findFirst().orElse(null);
-        if (last == null) {
+        if (shown == null) {
             return live.items.keySet();
         }
-        StoredTree held = parents.stream()
-                .filter(parent -> parent.version == last.readVersion()).findFirst()
-                .orElse(null);
-        held = held == null ? dataset.list(last, record) : held;
-        Set<String> changes = live.compareWith(held, transfers);
-        StoredTree equal = changes.isEmpty()
-                ? held
-                : new LabelSearch(dataset, record, transfers).find(live, changes, Set::isEmpty);
-        Set<String> unlabelled = changedAttributes(equal == null ? held : equal);
-        unlabelled.addAll(equal == null ? changes : Set.of());
-        return unlabelled;
+        try {
+            StoredTree held = parent.version == shown.readVersion() ? parent : dataset.list(shown, record);
+            Set<String> changes = live.compareWith(held, transfers);
+            changes.addAll(changedAttributes(held));
+            return changes;
+        } catch (NamespaceException e) {
+            // The label has a private entry of another user, so only the server can compare it.
+            if (e.reason() != Reason.PERMISSION_DENIED) {
+                throw e;
+            }
+            return Set.of();
+        }
     }
 
     /**
@@ -66,7 +68,7 @@ record LiveChanges(Dataset dataset, StoredTree live, ComposedTree tree, List<Sto
     }
 
     /** Fails if the push would remove another branch's directory with a grant, a quota or another attachment. No label could bring that back. */
-    void requireNoAttachments(boolean isDryRun) throws IOException {
+    void requireNoAttachments() throws IOException {
         Map<Long, String> removed = new ConcurrentHashMap<>();
         transfers.forEach(live.paths((path, item) -> Item.isDirectory(item) && isOfOtherBranch(path, item)),
                 path -> removed.put(live.stat(path).entry().inode(), path));
@@ -80,7 +82,7 @@ record LiveChanges(Dataset dataset, StoredTree live, ComposedTree tree, List<Sto
             }
         } catch (NamespaceException e) {
             // A dry run needs no right to write.
-            if (e.reason() != Reason.NOT_PERMITTED || !isDryRun) {
+            if (e.reason() != Reason.NOT_PERMITTED) {
                 throw e;
             }
         }
@@ -92,9 +94,9 @@ record LiveChanges(Dataset dataset, StoredTree live, ComposedTree tree, List<Sto
         }
     }
 
-    /** Returns whether a live entry is in neither the new version nor its parents, so that the user has not deleted it. */
+    /** Returns whether a live entry is in neither the new version nor its parent, so that the user has not deleted it. */
     private boolean isOfOtherBranch(String path, Item item) {
-        return lacks(tree, path, item) && parents.stream().allMatch(parent -> lacks(parent, path, item));
+        return lacks(tree, path, item) && lacks(parent, path, item);
     }
 
     private static boolean lacks(FileTree files, String path, Item item) {

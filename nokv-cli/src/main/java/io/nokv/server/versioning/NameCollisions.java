@@ -1,5 +1,6 @@
 package io.nokv.server.versioning;
 
+import io.nokv.fsmeta.merge.RelativePaths;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;

@@ -6,6 +6,8 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.PatchEdit;
+import io.nokv.fsmeta.merge.Digest;
+import io.nokv.fsmeta.merge.Item;
 import io.nokv.load.posix.SharedSyncs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -84,7 +86,7 @@ final class PatchUpload implements AutoCloseable {
         for (PatchEdit edit : plan.structure) {
             add(List.of(edit), null);
         }
-        transfers.forEach(plan.writes.stream().filter(known::has).toList(),
+        known.forEach(plan.writes.stream().filter(known::has).toList(), transfers,
                 path -> add(edits(path, known.content(path)), null));
         stage(takeBatch());
         hashSimilar(uploads);
@@ -107,9 +109,6 @@ final class PatchUpload implements AutoCloseable {
                 }
                 add(edits(path, content), null);
             }
-        }
-        for (PatchEdit edit : plan.attributes) {
-            add(List.of(edit), null);
         }
         stage(takeBatch());
     }

@@ -1,6 +1,9 @@
 package io.nokv.server.versioning;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.merge.TreeDigest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,20 +11,23 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The text file beside a tracked folder or file, which names one fixed snapshot. It is meant for Git, so it has no
  * secret, and its reader must not trust it.
  *
- * @param version distinguishes the snapshot from a later one that reuses its label
+ * @param version distinguishes the snapshot from a later one that reuses its label; 0 for a merge
  * @param digest the {@link TreeDigest} of the version, or empty
  * @param within the directory above {@code dataset} that has the label, or empty if the dataset itself has it
+ * @param merges the steps that lead from published versions to a merge
  */
 public record Pointer(String mount, String dataset, boolean isFile, String label, long version, String digest,
-        String within) {
+        String within, List<MergeStep> merges) {
     public static final String SUFFIX = ".nokv";
+
+    public VersionName name() {
+        return new VersionName(label, version, digest);
+    }
 
     /** Returns the directory that has the labels. */
     public String top() {
@@ -53,8 +59,8 @@ public record Pointer(String mount, String dataset, boolean isFile, String label
             }
             return new Pointer(FolderTarget.required(values, "mount"), FolderTarget.required(values, "dataset"),
                     type.equals("file"), FolderTarget.required(values, "label"),
-                    Long.parseLong(FolderTarget.required(values, "version")), values.getOrDefault("digest", ""),
-                    within);
+                    Long.parseLong(FolderTarget.required(values, "version")), values.getOrDefault("digest", ""), within,
+                    MergeStep.parse(values.getOrDefault("merge", "")));
         } catch (IllegalArgumentException e) {
             throw new IOException(name + " is no valid pointer: " + e.getMessage() + "; restore it from Git", e);
         }
@@ -62,15 +68,27 @@ public record Pointer(String mount, String dataset, boolean isFile, String label
 
     /** Returns a pointer to another version of the same dataset. */
     public Pointer to(SnapshotInfo snapshot, String treeDigest) {
-        return new Pointer(mount, dataset, isFile, snapshot.label(), snapshot.readVersion(), treeDigest, within);
+        return new Pointer(mount, dataset, isFile, snapshot.label(), snapshot.readVersion(), treeDigest, within,
+                List.of());
+    }
+
+    /** Returns a pointer to the result of the last of some merges. */
+    Pointer to(List<MergeStep> steps) throws IOException {
+        VersionName result = steps.getLast().result();
+        Pointer merged = new Pointer(mount, dataset, isFile, result.label(), 0, result.digest(), within, steps);
+        if (merged.text().getBytes(UTF_8).length > FolderTarget.MAX_BYTES) {
+            throw new IOException("a pointer cannot describe " + steps.size()
+                    + " unpublished merges; finish this one with nokv merge --label LABEL");
+        }
+        return merged;
     }
 
     public Pointer withType(boolean namesFile) {
-        return new Pointer(mount, dataset, namesFile, label, version, digest, within);
+        return new Pointer(mount, dataset, namesFile, label, version, digest, within, merges);
     }
 
     public boolean names(SnapshotInfo snapshot) {
-        return snapshot.readVersion() == version && snapshot.label().equals(label);
+        return name().names(snapshot);
     }
 
     public boolean hasDatasetOf(Pointer other) {
@@ -83,7 +101,8 @@ public record Pointer(String mount, String dataset, boolean isFile, String label
                 + FolderTarget.line("type", isFile ? "file" : "folder") + FolderTarget.line("mount", mount)
                 + FolderTarget.line("dataset", dataset) + FolderTarget.line("within", within)
                 + FolderTarget.line("label", label)
-                + FolderTarget.line("version", Long.toString(version)) + FolderTarget.line("digest", digest);
+                + FolderTarget.line("version", Long.toString(version)) + FolderTarget.line("digest", digest)
+                + FolderTarget.line("merge", MergeStep.text(merges));
     }
 
     /** Replaces a file atomically and durably. */
@@ -94,38 +113,5 @@ public record Pointer(String mount, String dataset, boolean isFile, String label
         StateFile.sync(partial);
         Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
         StateFile.sync(file.resolveSibling("."));
-    }
-
-    /** Returns the snapshot that the pointer names. If that is gone, it announces and returns a label with the same digest, or else null. */
-    public @Nullable SnapshotInfo find(Dataset stored, Transfers transfers) throws IOException {
-        // A user with a grant only on a part can resolve the labels above it, but cannot list them.
-        SnapshotInfo named = (stored.isPart() ? Stream.ofNullable(stored.labelled(label)) : stored.versions().stream())
-                .filter(one -> one.isFixed() && names(one)).findFirst().orElse(null);
-        if (named != null || digest.isEmpty()) {
-            return named;
-        }
-        SnapshotInfo equal = TreeDigest.find(stored, digest, label, transfers);
-        if (equal != null) {
-            transfers.listener.notice(describeLoss() + "; using the label " + equal.label()
-                    + ", which has the same files, but may have other attributes");
-        }
-        return equal;
-    }
-
-    /** Works like {@link #find}, but fails instead of returning null. */
-    public SnapshotInfo resolve(Dataset stored, Transfers transfers) throws IOException {
-        SnapshotInfo found = find(stored, transfers);
-        if (found == null) {
-            throw new IOException(describeLoss() + ": it was retired, you may not read it, or this is another database;"
-                    + " select one that nokv log lists with nokv pull @LABEL"
-                    + (digest.isEmpty()
-                            ? ""
-                            : ", or publish it again with nokv push --revive from a copy that has its files"));
-        }
-        return found;
-    }
-
-    private String describeLoss() {
-        return "the database does not have the version " + label + " at " + version + " of " + dataset;
     }
 }

@@ -11,6 +11,8 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.client.PatchCommits;
+import io.nokv.fsmeta.merge.Digest;
+import io.nokv.fsmeta.merge.Item;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Arrays;

@@ -4,7 +4,13 @@ import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.MergeOptions.Winner;
 import io.nokv.fsmeta.api.Stat;
+import io.nokv.fsmeta.merge.Digest;
+import io.nokv.fsmeta.merge.Item;
+import io.nokv.fsmeta.merge.ListingMerge;
+import io.nokv.fsmeta.merge.ListingSides;
 import io.nokv.fsmeta.merge.MergePlan;
+import io.nokv.fsmeta.merge.Moves;
+import io.nokv.fsmeta.merge.RelativePaths;
 import io.nokv.load.posix.SharedSyncs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,9 +49,15 @@ public final class Pull {
      * @param only the paths to fetch or restore; empty for the whole dataset
      * @param isNamed whether the user has named the dataset. Otherwise a Git checkout may have selected it
      * @param isRecorded whether the version is the one that the folder's pointer names
+     * @param resolved the paths that keep their local state, whatever the base is
      */
     public record Options(Policy policy, List<String> only, boolean isNamed, boolean isRecorded, boolean dryRun,
-            FileCache cache) {}
+            FileCache cache, Set<String> resolved) {
+        public Options(Policy policy, List<String> only, boolean isNamed, boolean isRecorded, boolean dryRun,
+                FileCache cache) {
+            this(policy, only, isNamed, isRecorded, dryRun, cache, Set.of());
+        }
+    }
 
     private final LocalTree folder;
     private final FolderState state;
@@ -94,6 +106,12 @@ public final class Pull {
         Set<String> kept = state.isTracked() ? new TreeSet<>(differences.keySet()) : new TreeSet<>();
         if (options.policy != Policy.MIRROR) {
             merge(selected(base), stored, differences.navigableKeySet());
+        }
+        for (String path : options.resolved) {
+            RelativePaths.atOrBelow(differences.navigableKeySet(), path).forEach(differences::remove);
+            if (folder.items.containsKey(path)) {
+                RelativePaths.ancestors(path).forEach(differences::remove);
+            }
         }
         if (!options.isNamed && state.isSuperseded() && differences.size() < differing) {
             throw new IOException(
@@ -272,14 +290,16 @@ public final class Pull {
             return;
         }
         NavigableMap<String, Item> base = state.record.hasGaps ? withLostEntries(known, local, version) : known;
-        // The pushes of other branches remove and create the directories of a tracked dataset, so their inodes prove nothing.
+        // A directory of a tracked dataset gets a new inode when the path shows it for the first time, so inodes prove nothing.
         long baseVersion = state.isTracked() ? 0 : state.record.baseVersion;
         Winner winner = options.policy == Policy.STORED_WINS
                 ? Winner.DRAFT
                 : options.policy == Policy.LOCAL_WINS ? Winner.ORIGIN : Winner.NONE;
-        PullSides sides = new PullSides(base, version, local,
+        ListingSides sides = new ListingSides(base, version, local,
                 path -> baseVersion != 0 && stored.isReplacedSince(path, baseVersion));
-        ListingMerge merge = new ListingMerge(sides, winner, differing, transfers.listener);
+        ListingMerge merge = new ListingMerge(sides, winner, differing);
+        merge.notices.forEach(transfers.listener::notice);
+        merge.warnings.forEach(warning -> transfers.listener.warn(WarningCode.MERGE_RESULT, warning));
         conflicts.addAll(merge.conflicts);
         if (options.policy == Policy.STORED_WINS) {
             keepNewFiles(merge.taken, base, version, sides.contestedMoves());

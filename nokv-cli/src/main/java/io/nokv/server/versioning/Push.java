@@ -6,6 +6,9 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.merge.Digest;
+import io.nokv.fsmeta.merge.Item;
+import io.nokv.fsmeta.merge.RelativePaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.HashMap;
@@ -32,8 +35,14 @@ public final class Push extends PushLoop {
      * @param label null only for a dry run
      * @param force whether to undo the changes that the folder has not pulled
      * @param verify whether to read the stored bytes, and upload the damaged files again
+     * @param isBranch whether the push of a tracked path leaves the live directory alone
      */
-    public record Options(@Nullable CommitLabel label, boolean force, boolean verify, boolean dryRun) {}
+    public record Options(@Nullable CommitLabel label, boolean force, boolean verify, boolean dryRun,
+            boolean isBranch) {
+        public Options(@Nullable CommitLabel label, boolean force, boolean verify, boolean dryRun) {
+            this(label, force, verify, dryRun, false);
+        }
+    }
 
     private final FileTree folder;
     private final FolderState state;

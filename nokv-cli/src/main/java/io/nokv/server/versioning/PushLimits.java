@@ -11,6 +11,8 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.merge.Item;
+import io.nokv.fsmeta.merge.RelativePaths;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

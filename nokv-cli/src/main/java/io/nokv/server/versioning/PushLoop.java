@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.Lineage;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.merge.Digest;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

@@ -3,6 +3,9 @@ package io.nokv.server.versioning;
 import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.PatchEdit;
 import io.nokv.fsmeta.api.Stat;
+import io.nokv.fsmeta.merge.Item;
+import io.nokv.fsmeta.merge.Moves;
+import io.nokv.fsmeta.merge.RelativePaths;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,8 +36,7 @@ final class PushPlan {
     final List<PatchEdit> structure = new ArrayList<>();
     /** The files that get a content or a mode. */
     final List<String> writes = new ArrayList<>();
-    /** The edits that follow those of the contents. They set owners, modes and extended attributes. */
-    final List<PatchEdit> attributes = new ArrayList<>();
+
     /** The paths at which the two trees may differ. */
     final NavigableSet<String> affected;
     /** The old paths of the entries that need a rename, by their new paths. */

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** The file in which the Python package records the version that it has last downloaded to a folder or file, or published from it. */
+/** The file in which the Python package of release 0.9.0 has recorded the version of a folder or file. The next command converts it. */
 final class PythonDownload {
     private static final String FILE = FolderState.PREFIX + ".python";
 

@@ -1,5 +1,7 @@
 package io.nokv.server.versioning;
 
+import io.nokv.fsmeta.merge.Item;
+import io.nokv.fsmeta.merge.RelativePaths;
 import java.util.Collection;
 import java.util.NavigableMap;
 import java.util.SortedMap;
@@ -36,8 +38,15 @@ public record Report(long version, SortedMap<String, Kind> differences, SortedSe
 
     /** Returns the first paths and the number of the others, for a message. */
     public static String sample(Collection<String> paths) {
+        return sample(paths, paths.size());
+    }
+
+    /** Works like {@link #sample(Collection)} for the first paths of a longer list. */
+    static String sample(Collection<String> paths, long count) {
         return paths.stream().limit(PATHS_IN_MESSAGE).collect(Collectors.joining(", "))
-                + (paths.size() > PATHS_IN_MESSAGE ? " and " + (paths.size() - PATHS_IN_MESSAGE) + " more" : "");
+                + (count > Math.min(paths.size(), PATHS_IN_MESSAGE)
+                        ? " and " + (count - Math.min(paths.size(), PATHS_IN_MESSAGE)) + " more"
+                        : "");
     }
 
     public Report withVersion(long published) {

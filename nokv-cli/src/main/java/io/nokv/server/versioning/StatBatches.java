@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.Xattr;
+import io.nokv.fsmeta.merge.RelativePaths;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

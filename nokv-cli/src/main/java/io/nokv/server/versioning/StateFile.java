@@ -2,6 +2,8 @@ package io.nokv.server.versioning;
 
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.HistoryMark;
+import io.nokv.fsmeta.merge.Digest;
+import io.nokv.fsmeta.merge.Item;
 import io.nokv.server.versioning.FolderRecord.Provenance;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -34,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The file format of a {@link FolderRecord}. The file contains its own inode number and mtime, and the inode number of its directory. A rename keeps all
- * three, and no copy does. The module {@code _bases} of the Python package also reads the header.
+ * three, and no copy does. The manual describes the format, which the Python package reads and writes too.
  */
 final class StateFile {
     private static final String FORMAT = "nokv folder 3";
@@ -176,6 +178,19 @@ final class StateFile {
             }
         }
         return order;
+    }
+
+    /** Returns the state in a directory whose command has ended last, or null. */
+    static @Nullable Path findLast(Path directory) throws IOException {
+        NavigableMap<Long, Path> byOrder = new TreeMap<>();
+        if (Files.isDirectory(directory)) {
+            try (DirectoryStream<Path> all = Files.newDirectoryStream(directory, FolderState.PREFIX + "-*")) {
+                for (Path file : all) {
+                    byOrder.put(readOrder(file).completed(), file);
+                }
+            }
+        }
+        return byOrder.isEmpty() ? null : byOrder.lastEntry().getValue();
     }
 
     private static CommandOrder readOrder(Path file) throws IOException {

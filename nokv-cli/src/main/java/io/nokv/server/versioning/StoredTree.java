@@ -24,10 +24,13 @@ import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.fsmeta.api.Xattr;
+import io.nokv.fsmeta.merge.Digest;
+import io.nokv.fsmeta.merge.Item;
+import io.nokv.fsmeta.merge.RelativePaths;
+import io.nokv.fsmeta.merge.TreeDigest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -128,7 +131,7 @@ final class StoredTree extends FileTree {
             }
         } catch (NamespaceException e) {
             // Only a listing shows whether this version has the denied directory, and at which path.
-            if (!Dataset.CANNOT_COMPARE.contains(e.reason()) && e.reason() != Reason.PERMISSION_DENIED) {
+            if (!Dataset.CANNOT_COMPARE.contains(e.reason())) {
                 throw e;
             }
             return false;
@@ -187,8 +190,7 @@ final class StoredTree extends FileTree {
         Item item = RelativePaths.isReserved(RelativePaths.name(path)) ? Item.SPECIAL : switch (a.type()) {
             case FILE -> file(a, whole(path, a.inode(), first));
             case DIRECTORY -> Item.DIRECTORY;
-            // Java drops repeated and trailing slashes when it creates a symlink, so targets are compared without them.
-            case SYMLINK -> Item.of(a.type(), 0, Path.of(text(a.target(), path)).toString(), a.mode(), 0);
+            case SYMLINK -> Item.ofSymlink(text(a.target(), path), a.mode());
             default -> Item.SPECIAL;
         };
         Map.Entry<String, Item> earlier = known.listed.find(known.base, path);
@@ -431,5 +433,26 @@ final class StoredTree extends FileTree {
     static IOException damage(String problem, @Nullable Exception cause) {
         return new IOException(problem + "; check the blob store with nokv blobs check, or publish the file again with"
                 + " nokv push --verify from a folder that has it", cause);
+    }
+
+    /** Returns the {@link TreeDigest} of the version, or the empty text if the digest of a file is unknown. */
+    String digest() {
+        return TreeDigest.of(versioned());
+    }
+
+    /** Returns the entries of the version with the skipped ones, but without those that no command transfers. */
+    NavigableMap<String, Item> versioned() {
+        skipSpecial();
+        if (skippedItems.isEmpty()) {
+            return items;
+        }
+        NavigableMap<String, Item> all = new TreeMap<>(items);
+        all.putAll(skippedItems);
+        skippedItems.forEach((path, item) -> {
+            if (item.type() == Item.SPECIAL.type()) {
+                RelativePaths.removeTree(all, path);
+            }
+        });
+        return all;
     }
 }

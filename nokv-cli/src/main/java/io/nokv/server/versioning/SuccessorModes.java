@@ -4,6 +4,8 @@ import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.PatchEdit;
 import io.nokv.fsmeta.api.Stat;
+import io.nokv.fsmeta.merge.Item;
+import io.nokv.fsmeta.merge.RelativePaths;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

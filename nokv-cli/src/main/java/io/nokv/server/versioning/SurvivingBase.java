@@ -1,6 +1,7 @@
 package io.nokv.server.versioning;
 
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.merge.Item;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +19,8 @@ final class SurvivingBase {
         SnapshotInfo label = dataset.versions().stream().filter(one -> one.readVersion() == version).findFirst()
                 .orElse(null);
         if (label == null && record.listedDirectory != 0) {
-            String digest = TreeDigest.of(StoredTree.cached(record));
-            label = digest.isEmpty() ? null : TreeDigest.find(dataset, digest, "", transfers);
+            String digest = StoredTree.cached(record).digest();
+            label = digest.isEmpty() ? null : new VersionFinder(dataset, transfers).findByDigest(digest);
         }
         if (label == null) {
             return null;

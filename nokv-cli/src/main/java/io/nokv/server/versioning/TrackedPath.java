@@ -153,6 +153,12 @@ public record TrackedPath(Path root, Path data) {
         return root.resolve(LOCAL);
     }
 
+    /** Creates a private directory for the files of a merge, which no commit and no push includes. */
+    public Path createMergeDirectory() throws IOException {
+        createUnversioned(localDirectory());
+        return Files.createDirectories(localDirectory().resolve("merge").resolve(relative()));
+    }
+
     Path stateDirectory() {
         return localDirectory().resolve(FileTree.fingerprint(relative()));
     }

@@ -1,6 +1,8 @@
 package io.nokv.server.versioning;
 
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.merge.Item;
+import io.nokv.fsmeta.merge.RelativePaths;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;

@@ -6,7 +6,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
-import io.nokv.fsmeta.api.Stat;
+import io.nokv.fsmeta.merge.Digest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,48 +18,40 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The publication of a tree as the child of labelled versions. Its patch has the differences from the first parent, and
- * the server restores that parent in the live directory. Used once.
- */
+/** The publication of a tree as the child of a version. Its patch has the differences from that parent. Used once. */
 final class VersionPush extends PushLoop {
     /** A step before the first upload. */
     interface Preparation {
         void run(long bytes) throws IOException;
     }
 
-    /**
-     * A label with its listing.
-     *
-     * @param tree becomes the listing of the new version, if this is the first parent
-     */
-    record Parent(SnapshotInfo label, StoredTree tree) {}
-
     /** The listing of the new version, once it is published. */
     @Nullable
     StoredTree published;
 
     private final ComposedTree tree;
-    private final List<Parent> labels;
-    private final List<StoredTree> parents;
+    private final @Nullable SnapshotInfo parent;
+    /** The listing of the parent, which becomes that of the new version. */
+    private final StoredTree base;
     private final FolderRecord record;
     private final SortedMap<String, Report.Kind> differences;
     private Preparation preparation = _ -> {};
-    private @Nullable AttributeMerge attributes;
+
+    private @Nullable StoredTree similar;
     private boolean isCommitting;
 
     /**
      * Prepares a push.
      *
      * @param record has the id of the patch, the identities of local entries, and a listing of the dataset
-     * @param differences the changes since the first parent
+     * @param differences the changes since the parent
      */
-    VersionPush(Dataset dataset, ComposedTree tree, List<Parent> parents, FolderRecord record,
+    VersionPush(Dataset dataset, ComposedTree tree, @Nullable SnapshotInfo parent, StoredTree base, FolderRecord record,
             SortedMap<String, Report.Kind> differences, Push.Options options, Transfers transfers) {
         super(dataset, options, transfers);
         this.tree = tree;
-        this.labels = parents;
-        this.parents = parents.stream().map(Parent::tree).toList();
+        this.parent = parent;
+        this.base = base;
         this.record = record;
         this.differences = differences;
     }
@@ -69,14 +61,18 @@ final class VersionPush extends PushLoop {
         return this;
     }
 
-    /** Also gives the new version the merged attributes. */
-    VersionPush merging(AttributeMerge merge) {
-        attributes = merge;
+    /** Also uses the bytes of another version. */
+    VersionPush reusing(StoredTree version) {
+        similar = version;
         return this;
     }
 
     /** Publishes the tree. The conflicts of the report are the changes of the live directory that no label holds. */
     Report run() throws IOException {
+        if (options.isBranch()) {
+            dataset.requireBranches("keep a branch of " + dataset.top() + " apart",
+                    ", or pass --advance to replace the files of that path");
+        }
         return runAttempts();
     }
 
@@ -95,36 +91,40 @@ final class VersionPush extends PushLoop {
     Comparison compare(long directory, long version, Map<Digest, Content> staged) throws IOException {
         isCommitting = false;
         transfers.listener.phase("listing " + dataset.path(), 0);
-        StoredTree base = parents.isEmpty() ? dataset.listOrEmpty(null, record) : parents.getFirst();
         Publication.keepSkipped(tree, base, dataset);
-        SnapshotInfo newest = dataset.whole().versions(directory).stream().findFirst().orElse(null);
-        List<StoredTree> sources = sources();
-        if (!dataset.isPart()
-                && (options.dryRun() || parents.isEmpty() || mayHaveChanged(directory, version, newest))) {
+        List<SnapshotInfo> versions = dataset.whole().versions(directory);
+        SnapshotInfo shown = SnapshotInfo.shown(versions);
+        List<StoredTree> sources = Stream.concat(Stream.of(base), Stream.ofNullable(similar)).distinct()
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (!options.isBranch() && !dataset.isPart()
+                && (options.dryRun() || parent == null || mayHaveChanged(directory, version, shown))) {
             StoredTree live = listLive(directory, version);
-            SortedSet<String> lost = findLost(live);
+            SortedSet<String> lost = findLost(live, shown);
             if (!lost.isEmpty()) {
                 return new Done(new Report(0, differences, lost, 0, 0, 0));
             }
             sources.add(live);
-        } else if (newest != null && newest.readVersion() != base.version && !options.verify()) {
-            KnownContents.readAdded(dataset, base, newest, tree).forEach(staged::putIfAbsent);
         }
-        PushPlan plan = plan(base, sources, staged);
-        if (attributes != null) {
-            plan.attributes.addAll(attributes.edits(plan));
+        // The user may have copied files from the path, or from the branch that was pushed last.
+        for (SnapshotInfo other : Stream.concat(Stream.ofNullable(shown), versions.stream().limit(1)).distinct()
+                .toList()) {
+            if (other.readVersion() != base.version && !options.verify()) {
+                KnownContents.readAdded(dataset, base, other, tree).forEach(staged::putIfAbsent);
+            }
         }
+        PushPlan plan = plan(sources, staged);
         return new Planned(plan, new KnownContents(plan, staged, options.verify() ? List.of() : sources), differences,
-                label(), new Lineage(parentVersions(), labels.isEmpty() ? 0 : labels.getFirst().label.rootInode(),
-                        options.force()),
-                newest == null || newest.readVersion() == base.version);
+                label(),
+                new Lineage(parent == null ? List.of() : List.of(parent.readVersion()),
+                        parent == null ? 0 : parent.rootInode(), options.force(), options.isBranch()),
+                shown == null || shown.readVersion() == base.version);
     }
 
-    /** Returns false if the live directory is known to equal its newest label. */
-    private boolean mayHaveChanged(long directory, long version, @Nullable SnapshotInfo newest) {
+    /** Returns false if the live directory is known to equal the label that it shows. */
+    private boolean mayHaveChanged(long directory, long version, @Nullable SnapshotInfo shown) {
         try {
-            return newest == null || newest.rootInode() != directory
-                    || (newest.readVersion() < version && dataset.differs(directory, newest.readVersion(), version));
+            return shown == null || shown.rootInode() != directory
+                    || (shown.readVersion() < version && dataset.differs(directory, shown.readVersion(), version));
         } catch (NamespaceException e) {
             if (!Dataset.CANNOT_COMPARE.contains(e.reason())) {
                 throw e;
@@ -133,37 +133,27 @@ final class VersionPush extends PushLoop {
         }
     }
 
-    private List<Long> parentVersions() {
-        return labels.stream().map(parent -> parent.label.readVersion()).toList();
-    }
-
-    /** Returns the stored trees whose blobs the push may use. */
-    private List<StoredTree> sources() {
-        return Stream.concat(parents.stream(), tree.storedSources().stream()).distinct()
-                .collect(Collectors.toCollection(ArrayList::new));
-    }
-
     private StoredTree listLive(long directory, long version) throws IOException {
         StoredTree live = StoredTree.list(dataset.contents(), directory, version, record);
         live.skipSpecial();
         return live;
     }
 
-    private SortedSet<String> findLost(StoredTree live) throws IOException {
-        LiveChanges changes = new LiveChanges(dataset, live, tree, parents, record, transfers);
+    private SortedSet<String> findLost(StoredTree live, @Nullable SnapshotInfo shown) throws IOException {
+        LiveChanges changes = new LiveChanges(dataset, live, shown, tree, base, record, transfers);
         SortedSet<String> lost = options.force() ? new TreeSet<>() : changes.lost();
         if (lost.isEmpty() && options.dryRun() && !options.force()) {
-            changes.requireNoAttachments(options.dryRun());
+            changes.requireNoAttachments();
         }
         return lost;
     }
 
-    private PushPlan plan(StoredTree base, List<StoredTree> sources, Map<Digest, Content> staged) throws IOException {
-        Publication.hashCandidates(tree, Stream.concat(Stream.of(base), sources.stream()).distinct().toList(), staged,
+    private PushPlan plan(List<StoredTree> sources, Map<Digest, Content> staged) throws IOException {
+        Publication.hashCandidates(tree, sources, staged,
                 transfers);
         tree.compareWith(base, transfers);
         tree.load(base, transfers);
-        keepPrivate(base);
+
         if (options.verify()) {
             Publication.verify(tree, base, verified, transfers);
         }
@@ -171,7 +161,7 @@ final class VersionPush extends PushLoop {
     }
 
     @Override
-    void beforeUpload(StoredTree base, long bytes) throws IOException {
+    void beforeUpload(StoredTree listing, long bytes) throws IOException {
         preparation.run(bytes);
     }
 
@@ -183,21 +173,5 @@ final class VersionPush extends PushLoop {
     @Override
     void afterCommit(StoredTree listing, Patch patch, long version) {
         published = listing;
-    }
-
-    /** Gives an entry that the base lacks no wider permissions than it has in the parents. */
-    private void keepPrivate(StoredTree base) throws IOException {
-        for (StoredTree parent : parents) {
-            parent.forEachLoaded(
-                    tree.paths((path, _) -> parent.items.containsKey(path) && !base.items.containsKey(path)),
-                    transfers, path -> {
-                        int earlier = parent
-                                .withStoredAttributes(path, parent.item(path), parent.stat(path, Stat.Part.XATTRS),
-                                        transfers.listener)
-                                .mode();
-                        Item item = tree.item(path);
-                        tree.items.put(path, item.withAttributes(item.mode() & (earlier | 0700), item.mtimeNs()));
-                    });
-        }
     }
 }

@@ -1,8 +1,11 @@
 package io.nokv.server.versioning;
 
-import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.merge.Item;
+import io.nokv.fsmeta.merge.Moves;
+import io.nokv.fsmeta.merge.RelativePaths;
+import io.nokv.fsmeta.merge.TreeDigest;
 import io.nokv.server.project.Environment;
 import io.nokv.server.project.PrivateFiles;
 import java.io.IOException;
@@ -13,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -76,10 +80,17 @@ public final class WorkingCopy implements AutoCloseable {
         this.transfers = setting.transfers;
         if (!setting.dryRun) {
             GitSetup.defineDriver(path, setting.environment, transfers.listener);
+            GitSetup.installHooks(path, setting.environment, transfers.listener);
             GitSetup.exclude(path, transfers.listener);
         }
         this.state = FolderState.ofTracked(path, dataset, setting.dryRun, transfers);
         this.record = state.record;
+    }
+
+    /** Returns a search for versions that lists them by their differences from this copy's listing. */
+    public VersionFinder finder() {
+        return new VersionFinder(dataset,
+                record.provenance == FolderRecord.Provenance.OWN ? record : new FolderRecord(), transfers);
     }
 
     /** Asks once before commands follow a symlink in place of the folder. A commit of another user may have created it. */
@@ -125,6 +136,12 @@ public final class WorkingCopy implements AutoCloseable {
 
     /** Lists a tracked path, and reconciles its state with it. */
     static LocalTree list(TrackedPath path, boolean asFile, FolderState state, Setting setting) throws IOException {
+        LocalTree folder = scan(path, asFile, state, setting);
+        state.reconcile(folder, setting.transfers);
+        return folder;
+    }
+
+    static LocalTree scan(TrackedPath path, boolean asFile, FolderState state, Setting setting) throws IOException {
         Transfers transfers = setting.transfers;
         LocalTree folder = asFile
                 ? LocalTree.list(path.directory(), path.name(), new IgnoreRules(), setting.exclusions, state,
@@ -134,7 +151,6 @@ public final class WorkingCopy implements AutoCloseable {
                         transfers.listener);
         folder.hasExecutableBits = GitSetup.hasExecutableBits(path);
         folder.takeExecutableBits(state.record.base::get);
-        state.reconcile(folder, transfers);
         return folder;
     }
 
@@ -218,7 +234,7 @@ public final class WorkingCopy implements AutoCloseable {
 
     /** Returns the {@link TreeDigest} of a version that the folder has just pulled. */
     public String digestOf(SnapshotInfo version) throws IOException {
-        return TreeDigest.of(dataset.list(version, record));
+        return dataset.list(version, record).digest();
     }
 
     /** Moves the folder to a version. It keeps the user's changes, including deletions, unless the folder has no entries. */
@@ -326,6 +342,12 @@ public final class WorkingCopy implements AutoCloseable {
         void write(SnapshotInfo version, String digest) throws IOException;
     }
 
+    /** The step of a push whose files a version already has. */
+    public interface Reuse {
+        /** Returns the published version that the folder then has. */
+        SnapshotInfo apply(SnapshotInfo equal) throws IOException;
+    }
+
     /**
      * Publishes the user's changes as a child of a version. Without changes and without {@code isLabelled}, it publishes nothing.
      *
@@ -334,8 +356,7 @@ public final class WorkingCopy implements AutoCloseable {
      * @param replacement confirms a push whose differences are not known to be the user's changes
      */
     public Pushed push(@Nullable SnapshotInfo parent, Push.Options options, boolean isLabelled,
-            Confirmation replacement,
-            PointerUpdate pointer) throws IOException {
+            Confirmation replacement, Reuse reuse, PointerUpdate pointer) throws IOException {
         LocalTree folder = list();
         if (!options.force()) {
             state.requireMounted(folder);
@@ -355,6 +376,7 @@ public final class WorkingCopy implements AutoCloseable {
         if (equal != null && (isLabelled || !options.verify()
                 || Publication.verify(tree, whole, new ConcurrentHashMap<>(), transfers))) {
             if (!setting.dryRun) {
+                equal = reuse.apply(equal);
                 finish(folder, tree, equal, dataset.list(equal, record), pointer);
             }
             return new Pushed(new Report(equal.readVersion(), differences, new TreeSet<>(), 0, 0, 0), equal);
@@ -365,28 +387,11 @@ public final class WorkingCopy implements AutoCloseable {
         return publish(folder, tree, whole, parent, differences, options, pointer);
     }
 
-    /**
-     * Publishes the folder as the version that a pointer names, which the database has lost. The new label has no parents,
-     * and the pointer finds it by its digest.
-     */
-    public Pushed revive(Pointer lost, Push.Options options) throws IOException {
-        if (lost.digest().isEmpty() || dataset.isPart()) {
-            throw new IOException("the pointer of " + path.relative() + (dataset.isPart()
-                    ? " names only a part of its version; revive the version from a copy of the whole dataset"
-                    : " has no digest, so nothing proves that these are the files of " + lost.label()));
-        }
+    /** Returns the folder with the digests of all its files. */
+    LocalTree hashed() throws IOException {
         LocalTree folder = list();
         folder.hash((_, _) -> true, transfers);
-        if (!TreeDigest.of(folder.items).equals(lost.digest())) {
-            throw new IOException(path.relative() + " does not have exactly the files of " + lost.label()
-                    + "; undo your changes, or revive it from another copy");
-        }
-        transfers.listener.warn(WarningCode.ALTERED_ATTRIBUTES, "the owners, extended attributes and parents of "
-                + lost.label() + " are lost; the new version has only its files");
-        StoredTree empty = dataset.listOrEmpty(null, record);
-        return publish(folder, new ComposedTree(folder), empty, null, Report.between(empty.items, folder.items),
-                options,
-                (_, _) -> {});
+        return folder;
     }
 
     /** @param whole the listing of {@code parent} */
@@ -394,7 +399,7 @@ public final class WorkingCopy implements AutoCloseable {
             SortedMap<String, Report.Kind> differences, Push.Options options, PointerUpdate pointer)
             throws IOException {
         VersionPush push = new VersionPush(dataset, tree,
-                parent == null ? List.of() : List.of(new VersionPush.Parent(parent, whole)), record, differences,
+                parent, whole, record, differences,
                 options,
                 transfers);
         Report report = push.preparing(bytes -> {
@@ -480,7 +485,7 @@ public final class WorkingCopy implements AutoCloseable {
     private void finish(LocalTree folder, ComposedTree tree, SnapshotInfo version, StoredTree listing,
             PointerUpdate pointer)
             throws IOException {
-        pointer.write(version, TreeDigest.of(listing));
+        pointer.write(version, listing.digest());
         tree.returnDigests();
         state.setBase(folder.items, version.readVersion(), folder);
         record.hasGaps &= record.isPartial;
@@ -490,8 +495,8 @@ public final class WorkingCopy implements AutoCloseable {
 
     /** Returns the message for the paths at which a live directory has changes that no label holds. It can be used after the dataset is closed. */
     public static UnaryOperator<String> explainUnlabelled(Dataset dataset) {
-        // The last push may be of another branch, whose changes the merge must not bring along.
-        String base = dataset.versions().stream().findFirst().map(last -> " --base " + last.label()).orElse("");
+        // The shown version may have changes that the user's version lacks, and that the merge must not bring along.
+        String base = Optional.ofNullable(dataset.shown()).map(shown -> " --base " + shown.label()).orElse("");
         String path = dataset.top().toString();
         return paths -> path + " has changes that no label holds: " + paths + "; keep them with nokv snapshot create "
                 + path + " --fixed --label LABEL, which nokv merge LABEL" + base

@@ -171,9 +171,10 @@ class ChildOfItsParentTest {
         team.loseAfterBackup(() -> commit("v2", "b"));
         UserShell colleague = team.cloneOf(repo, "bob");
         colleague.fails(1, "--revive", "pull");
-        write(data, "c", "later");
-        repo.fails(1, "does not have exactly the files", "push --revive");
-        Files.delete(data.resolve("c"));
+        colleague.fails(1, "does not have exactly the files", "push --revive");
+        Files.move(data.resolve("b"), repo.file("b"));
+        repo.fails(1, "nor the cache has the bytes of b", "push --revive");
+        Files.move(repo.file("b"), data.resolve("b"));
         assertContains("are lost", repo.ok("push --revive --label again").err());
         assertEquals("", git("status --porcelain"));
         assertContains("using the label again", colleague.ok("pull").err());
@@ -342,7 +343,7 @@ class ChildOfItsParentTest {
         git("checkout -q v2");
         repo.fails(2, "has not pulled the version that its pointer names", "push");
         assertEquals("rejected", publishByPython(repo, "model", "stale"));
-        team.whileStopped(() -> repo.fails(3, "the Python package has changed", "pull"));
+        team.whileStopped(() -> repo.fails(3, "the cache lacks model", "pull"));
         repo.ok("pull");
         assertEquals("v2", Files.readString(repo.file("model")));
     }
@@ -378,7 +379,7 @@ class ChildOfItsParentTest {
         GitTeam.python(repo, "nokv.Version.of_pointer('model.nokv').download('model')");
         git("checkout -q v2");
         repo.ok("snapshot retire /datasets/data v1 --force");
-        repo.fails(2, "is not the copy that was last pushed or pulled here", "push");
+        repo.fails(2, "has not pulled the version that its pointer names", "push");
         repo.ok("status");
         assertEquals(2, repo.run("push").code());
     }
@@ -415,7 +416,9 @@ class ChildOfItsParentTest {
         repo.ok("push --revive");
         checkOut("-b topic v1");
         commit("side", "c");
-        repo.fails(1, "no common ancestor", "merge v2");
+        repo.ok("merge v2");
+        assertEquals(Set.of("a", "b", "c"), team.filesOf(Pointer.read(repo.file("data.nokv")).label()).keySet());
+        git("checkout -q data.nokv");
         git("merge -q --no-edit main");
         repo.ok("pull");
         assertEquals(Set.of("a", "b", "c"), read(data).keySet());
@@ -432,7 +435,7 @@ class ChildOfItsParentTest {
         repo.ok("pull");
         assertEquals(Set.of("pushed"), read(repo.file("sets/data")).keySet());
         assertContains("git sparse-checkout set",
-                Files.readString(SourceTree.resolve("docs/reference/commands/tracking.md")));
+                Files.readString(SourceTree.resolve("docs/reference/commands/versions.md")));
     }
 
     @ParameterizedTest

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.fsmeta.merge.RelativePaths;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.UserShell;
 import io.nokv.testing.RunSeed;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Does random edits, switches, merges, reverts, cherry-picks, rebases and clones in two Git repositories. One tracks a
  * folder, and the other stores the same files in Git itself. After each pull the two trees must be equal, and only the
  * documented conflicts may be added to Git's. Versions also come from SQL and Python, have attributes, and get lost in
- * restores. {@code -Dnokv.seconds=N} continues with further seeds.
+ * restores. A reader of the dataset's path sees only the pushes of main, and a stray writer stops no others. {@code -Dnokv.seconds=N} continues with further seeds.
  */
 @Tag(Tier.SYSTEM)
 class GitModelTest {
@@ -95,7 +96,7 @@ class GitModelTest {
     private static final class Model {
         private static final List<String> BRANCHES = List.of("main", "left", "right");
         private static final String DATA = "data";
-        private static final List<Integer> START = List.of(0, 30, 0, 20, 23, 31, 26);
+        private static final List<Integer> START = List.of(0, 30, 27, 20, 23, 31, 26, 28);
 
         private final GitTeam team;
         private final Path top;
@@ -105,6 +106,8 @@ class GitModelTest {
         private final List<String> tags = new ArrayList<>();
         private UserShell tracked;
         private Path plain;
+        /** The files that a reader of the dataset's path must see. */
+        private Map<String, String> shown = Map.of();
         private int serial;
 
         Model(GitTeam team, Path top, SplittableRandom random, Map<String, Integer> counts) throws IOException {
@@ -123,9 +126,13 @@ class GitModelTest {
             }
             tracked.ok("track data");
             both("add -A; commit -q -m first; branch left; branch right");
+            shown = files(plain);
             for (int step = 0; step < Tier.size(20, 80); step++) {
                 // Every run starts with two branches that differ, and so has each kind of publication and a merge.
-                counts.merge(step(step < START.size() ? START.get(step) : random.nextInt(27)), 1, Integer::sum);
+                counts.merge(step(step < START.size() ? START.get(step) : random.nextInt(30)), 1, Integer::sum);
+                Folders.delete(team.admin.file("reader"));
+                team.admin.ok("pull /datasets/data reader");
+                assertEquals(shown, Folders.read(team.admin.file("reader")));
                 assertEquals(files(plain), files(tracked.directory()));
                 assertEquals("", Git.run(tracked.directory(), "status --porcelain"));
             }
@@ -172,6 +179,8 @@ class GitModelTest {
                 case 19 -> prune();
                 case 20, 21, 22 -> publishBySql();
                 case 23, 24, 25 -> publishByPython();
+                case 27 -> commitBesideStrayFile();
+                case 28, 29 -> commitByPython();
                 default -> restore();
             };
         }
@@ -241,7 +250,48 @@ class GitModelTest {
             }
         }
 
+        private boolean isOnMain() throws IOException {
+            return Git.run(plain, "branch --show-current").strip().equals("main");
+        }
+
+        /** Notes that the path shows the checked-out files, if the user has pushed them on main. */
+        private void advance() throws IOException {
+            shown = isOnMain() ? files(plain) : shown;
+        }
+
+        private String commitBesideStrayFile() throws IOException {
+            write("new" + serial++, text());
+            tracked.sql("INSERT INTO files (path) VALUES ('/datasets/data/stray')");
+            if (isOnMain()) {
+                tracked.fails(1, "no label holds: data/stray", "push");
+            } else {
+                commit();
+            }
+            tracked.sql("DELETE FROM files WHERE path = '/datasets/data/stray'");
+            if (isOnMain()) {
+                commit();
+            }
+            return "stray writer";
+        }
+
+        /** Publishes the tracked folder with Python, and takes a local change through its downloads of two branches. */
+        private String commitByPython() throws IOException, InterruptedException {
+            write("new" + serial++, text());
+            String download = "nokv.Version.of_pointer('data.nokv').download('data')\n";
+            both("checkout -q " + pick(BRANCHES));
+            GitTeam.python(tracked,
+                    download + "nokv.Version.of_pointer('data.nokv').publish('data', pointer='data.nokv')");
+            advance();
+            tag();
+            assertEquals("none", tracked.status("local"));
+            return "Python, tracked folder";
+        }
+
         private void commit() throws IOException {
+            // A push without changes would show a version that this model does not predict.
+            if (files(tracked.directory()).equals(versionAt("HEAD").files)) {
+                write("new" + serial++, text());
+            }
             Map<String, String> before = files(tracked.directory());
             Version parent = versionAt("HEAD");
             CapturedRun push = tracked.run("push");
@@ -250,6 +300,7 @@ class GitModelTest {
                 tracked.ok("push --replace");
             }
             assertEquals(before, files(tracked.directory()));
+            advance();
             tag();
             Version child = versionAt("HEAD");
             child.files.forEach((path, text) -> {
@@ -266,13 +317,15 @@ class GitModelTest {
 
         /** Returns the version of a commit. */
         private Version versionAt(String revision) throws IOException {
-            String label = GitTeam.label(Git.run(tracked.directory(), "show " + revision + ":data.nokv"));
-            return new Version(team.filesOf(label), team.attributesOf(label));
+            String number = team.versionOf(Git.run(tracked.directory(), "show " + revision + ":data.nokv"));
+            return new Version(team.filesOf(number), team.attributesOf(number));
         }
 
         /** Removes one file, and gives another a new attribute, in a draft of this branch's version. */
         private String publishBySql() throws IOException {
             return publishEdits("SQL", (parent, label, removed, marked, attribute) -> {
+                // A draft needs the label of a merge.
+                tracked.ok("push --no-advance");
                 tracked.sql("SELECT * FROM CREATE_DRAFT('/datasets/data', '/" + label + "', '" + parent + "')");
                 tracked.sql("DELETE FROM files WHERE path = '/" + label + "/" + removed + "'");
                 tracked.sql("UPDATE files SET xattrs = xattrs || '{\"" + attribute + "\": \"1\"}' WHERE path = '/"
@@ -281,6 +334,7 @@ class GitModelTest {
                         + "'); SELECT * FROM LABEL_COMMIT('/datasets/data', '" + label + "'); COMMIT");
                 tracked.sql("SELECT * FROM DROP_DRAFT('/" + label + "')");
                 tracked.ok("pull @" + label);
+                shown = files(tracked.directory());
             });
         }
 
@@ -299,6 +353,7 @@ class GitModelTest {
                                         """
                                         .formatted(removed, isFolder ? "True" : "False", marked, attribute, label));
                         tracked.ok("pull");
+                        shown = isOnMain() ? files(tracked.directory()) : shown;
                     });
         }
 
@@ -370,6 +425,9 @@ class GitModelTest {
             both("tag -f before");
             team.driverErrors.clear();
             boolean isTrackedClean = Git.succeeds(tracked.directory(), command);
+            if (isTrackedClean && name.equals("merge") && base != null) {
+                repeatByPython(command);
+            }
             boolean isPlainClean = Git.succeeds(plain, "-c merge.directoryRenames=false " + command);
             team.driverErrors.forEach(error -> assertContains("conflict", error));
             assertTrue(isTrackedClean || !team.driverErrors.isEmpty(), command);
@@ -389,6 +447,21 @@ class GitModelTest {
             }
             pull();
             return name + (isTrackedClean ? "" : ", conflict") + (isPlainClean ? "" : ", conflict in Git");
+        }
+
+        /** Repeats a merge without the driver. Python must resolve it to the same pointer. */
+        private void repeatByPython(String command) throws IOException {
+            String merged = Files.readString(tracked.file("data.nokv"));
+            Git.run(tracked.directory(), "reset -q --hard before");
+            try {
+                if (!Git.succeeds(tracked.directory(), "-c merge.nokv.driver=false " + command)) {
+                    GitTeam.python(tracked, "nokv.Version.resolve_conflicts()");
+                    counts.merge("merge by Python", 1, Integer::sum);
+                }
+            } catch (InterruptedException e) {
+                throw new IOException(e);
+            }
+            assertEquals(merged, Files.readString(tracked.file("data.nokv")));
         }
 
         /** Follows each file whose bytes are unique through a merge. */
@@ -419,11 +492,11 @@ class GitModelTest {
         /** Fails unless the manual has a rule for each conflict of the driver, which Git has not reported. */
         private void checkConflicts() throws IOException {
             List<Map<String, String>> trees = new ArrayList<>();
-            for (String label : team.failedMerge) {
-                trees.add(team.filesOf(label));
+            for (String pointer : team.failedMerge) {
+                trees.add(team.filesOf(team.versionOf(pointer)));
             }
             String error = team.driverErrors.getLast();
-            Matcher listed = Pattern.compile("conflict at (.*); choose").matcher(error);
+            Matcher listed = Pattern.compile("conflict at (.*?); choose").matcher(error);
             assertTrue(listed.find(), error);
             for (String conflict : listed.group(1).split(", ", -1)) {
                 String path = conflict.replaceFirst(" \\(moved to .*| and \\d+ more.*", "");
@@ -477,7 +550,8 @@ class GitModelTest {
             tracked = team.cloneOf(tracked, "clone" + serial);
             Git.run(top, "clone -q " + plain + " plain" + serial);
             plain = top.resolve("plain" + serial++);
-            both("fetch -q --update-head-ok origin +refs/heads/*:refs/heads/*; checkout -q " + pick(BRANCHES));
+            both("fetch -q --update-head-ok origin +refs/heads/*:refs/heads/*; remote set-head origin main; checkout -q "
+                    + pick(BRANCHES));
             boolean isCached = random.nextBoolean();
             if (isCached) {
                 Folders.copy(old, tracked.file(DATA));

@@ -2,6 +2,9 @@ package io.nokv.server.versioning;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.content.ContentOptions;
+import io.nokv.content.MountContents;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.UserShell;
 import io.nokv.server.config.NokvConfig;
@@ -21,17 +24,20 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A server, and Git repositories whose project names it. Their merge driver runs in this JVM, which saves the start of one for each merge. */
+/** A server, and Git repositories whose project names it. Their merge driver and their hooks run in this JVM, which saves the start of one each time. */
 final class GitTeam implements AutoCloseable {
     /** An action of a test. */
     interface Step {
         void run() throws IOException;
     }
+
+    static final String PROGRAMS = "team-programs";
 
     private static String interpreter = "";
 
@@ -40,13 +46,15 @@ final class GitTeam implements AutoCloseable {
     final List<String> driverErrors = new CopyOnWriteArrayList<>();
     /** The lines that the merge driver has printed to its standard output. */
     final List<String> driverOutput = new CopyOnWriteArrayList<>();
-    /** The labels of the ancestor, of our side and of theirs in the last failed run of the driver. */
+    /** The pointers of the ancestor, of our side and of theirs in the last failed run of the driver. */
     volatile List<String> failedMerge = List.of();
     LocalServer server;
     private final NokvConfig config = LocalServer.config().withPorts("127.0.0.1", 0, HeldPorts.reserve(), 0);
     private final Path top;
     private final UserShell home;
     private final Thread driver;
+    /** The repositories whose driver and hooks run with other variables, by their directories. */
+    private final Map<Path, UserShell> shells = new ConcurrentHashMap<>();
 
     GitTeam(Path top) throws IOException, InterruptedException {
         this.top = top;
@@ -62,20 +70,36 @@ final class GitTeam implements AutoCloseable {
                 exit "$(cat '%1$s/response')"
                 """.formatted(top));
         assertTrue(script.toFile().setExecutable(true));
+        Path hook = Files.writeString(Files.createDirectory(top.resolve(PROGRAMS)).resolve("nokv"), """
+                #!/bin/sh
+                cat >'%1$s/input'
+                printf '%%s\\n' "$PWD" "$@" >'%1$s/request'
+                code=$(cat '%1$s/response')
+                cat '%1$s/output' >&2
+                exit "$code"
+                """.formatted(top));
+        assertTrue(hook.toFile().setExecutable(true));
         driver = Thread.ofPlatform().daemon().name("merge-driver").start(this::serve);
     }
 
     private void serve() {
         try {
             for (List<String> words = request(); !words.isEmpty(); words = request()) {
-                UserShell repository = home.cd(words.getFirst());
-                List<String> labels = new ArrayList<>();
+                UserShell repository = shells.getOrDefault(Path.of(words.getFirst()), home.cd(words.getFirst()));
+                if (words.get(1).equals("hook")) {
+                    CapturedRun run = repository.withInput(Files.readString(top.resolve("input")),
+                            "hook " + words.get(2));
+                    Files.writeString(top.resolve("output"), run.out() + run.err());
+                    Files.writeString(top.resolve("response"), Integer.toString(run.code()));
+                    continue;
+                }
+                List<String> pointers = new ArrayList<>();
                 for (String pointer : words.subList(3, 6)) {
-                    labels.add(label(Files.readString(repository.file(pointer))));
+                    pointers.add(Files.readString(repository.file(pointer)));
                 }
                 CapturedRun run = repository.run(words.subList(1, words.size()).toArray(String[]::new));
                 if (run.code() != 0) {
-                    failedMerge = labels;
+                    failedMerge = pointers;
                     driverErrors.add(run.err());
                 }
                 driverOutput.addAll(run.out().lines().toList());
@@ -102,6 +126,12 @@ final class GitTeam implements AutoCloseable {
         return withDriver(home.cd(name));
     }
 
+    /** Makes the driver and the hooks of a repository use its variables, such as a login. */
+    UserShell register(UserShell repository) {
+        shells.put(repository.directory(), repository);
+        return repository;
+    }
+
     private UserShell withDriver(UserShell repository) throws IOException {
         Files.writeString(repository.file(".git/config"),
                 "[merge \"nokv\"]\ndriver = " + top.resolve("driver") + " %O %A %B %P\n", StandardOpenOption.APPEND);
@@ -113,6 +143,17 @@ final class GitTeam implements AutoCloseable {
         Folders.delete(admin.file("check"));
         admin.ok("pull /datasets/data@" + label + " check");
         return Folders.read(admin.file("check"));
+    }
+
+    /** Returns the number of the version that the text of a pointer names, which may be an unpublished merge. */
+    String versionOf(String text) throws IOException {
+        Pointer pointer = Pointer.parse(text, "the pointer");
+        try (MountContents contents = MountContents.open(server.database().namespace(), pointer.mount(),
+                ContentOptions.DEFAULT)) {
+            return Long.toString(
+                    new VersionFinder(new Dataset(contents, EntryPath.of(pointer.dataset())), new Transfers(1, _ -> {}))
+                            .resolve(pointer).readVersion());
+        }
     }
 
     /** Returns the label in the text of a pointer, or an empty string. */

@@ -2,6 +2,7 @@ package io.nokv.server.versioning;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.nokv.fsmeta.merge.RelativePaths;
 import io.nokv.testing.RunSeed;
 import io.nokv.testing.Tier;
 import java.io.IOException;

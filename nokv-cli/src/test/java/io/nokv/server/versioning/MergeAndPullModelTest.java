@@ -16,6 +16,7 @@ import io.nokv.fsmeta.api.MergeResult;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.merge.RelativePaths;
 import io.nokv.server.versioning.Pull.Policy;
 import io.nokv.testing.RunSeed;
 import io.nokv.testing.Tier;

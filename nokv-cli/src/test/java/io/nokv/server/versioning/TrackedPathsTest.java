@@ -201,8 +201,7 @@ class TrackedPathsTest {
         write(repo.file("source"), "b", "two");
         repo.ok("push source /datasets/data --label v1 --state ./state");
         repo.ok("rm /datasets/data/b");
-        repo.fails(2, "must read a label", "track data");
-        repo.ok("track data --accept");
+        repo.ok("track data");
         repo.ok("pull");
         assertEquals(Map.of("a", "one"), read(data));
         assertEquals(read(data), team.filesOf(Pointer.read(repo.file("data.nokv")).label()));
@@ -222,9 +221,9 @@ class TrackedPathsTest {
             try (WorkingCopy copy = new WorkingCopy(path, false, dataset, new WorkingCopy.Setting(environment,
                     new LocalTree.Exclusions(List.of(), true), new Transfers(1, _ -> {}), false))) {
                 assertThrows(FolderDatabase.Killed.class,
-                        () -> copy.push(first.resolve(dataset, new Transfers(1, _ -> {})),
+                        () -> copy.push(copy.finder().resolve(first),
                                 new Push.Options(new CommitLabel("v2", "", ""), false, false, false), true, _ -> {},
-                                (version, digest) -> {
+                                equal -> equal, (version, digest) -> {
                                     (writesPointer ? first.to(version, digest) : first).write(path.pointerFile());
                                     throw new FolderDatabase.Killed();
                                 }));
@@ -504,9 +503,7 @@ class TrackedPathsTest {
         UserShell colleague = team.cloneOf(repo, "ben");
         colleague.cd("data").ok("pull");
         Files.delete(data.resolve("cat/2"));
-        repo.fails(2, "last push of any branch", "track data");
-        assertFalse(Files.exists(repo.file("data.nokv")));
-        repo.ok("track data --accept");
+        repo.ok("track data");
         assertEquals(List.of("cat"), List.of(data.toFile().list()));
         assertContains("1 removed", repo.ok("push --label v2").out());
         git("add -A; commit -q -m v2");

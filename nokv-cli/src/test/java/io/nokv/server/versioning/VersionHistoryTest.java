@@ -112,6 +112,7 @@ class VersionHistoryTest {
         git("merge -q --no-edit topic");
         repo.ok("pull");
         assertEquals(Map.of("a", "one", "b", "theirs", "c", "ours"), read(data));
+        repo.ok("push");
         assertTrue(log(repo).containsValue("[v2,side] current"));
 
         commit("v3", "a", "ours");

@@ -76,13 +76,27 @@ public interface Drafts {
     PatchBatch readPatch(String mount, long directory, long id, int batch);
 
     /**
-     * Applies a patch and creates its label in one transaction, and returns the version of the commit. Repeating the call returns the same version.
+     * Applies a patch and creates its label in one transaction, and returns the version of the label. Repeating the call returns the same version.
      *
      * @param progress receives the number of edits so far. An exception from it cancels the call
      * @throws NamespaceException CONDITION_FAILED if the directory has changed since the base version, or if a patch with a {@link Lineage} would
      *         discard what no label holds; SNAPSHOT_NOT_FOUND for a missing parent; NOT_FOUND if the patch is gone; or the error of an edit
      */
     long publishPatch(String mount, Patch patch, LongConsumer progress);
+
+    /**
+     * Merges versions of a tracked dataset. It needs only read access, and changes neither the dataset nor its labels.
+     *
+     * @param progress runs regularly. An exception from it cancels the call
+     * @throws NamespaceException SNAPSHOT_NOT_FOUND if a version is not of the dataset; UNSUPPORTED before format 10
+     */
+    VersionMerge.Result mergeVersions(String mount, VersionMerge merge, LongConsumer progress);
+
+    /** Returns those of some labels that a fixed snapshot of a path had, and that were retired from format 10 on. */
+    List<String> retiredLabels(String mount, EntryPath path, List<String> labels);
+
+    /** Returns the outermost directories in which the caller's grants allow a new dataset. */
+    List<EntryPath> writableDirectories(String mount);
 
     /** Stores a mark after all commits so far. It needs only read access. */
     HistoryMark markHistory(String mount);

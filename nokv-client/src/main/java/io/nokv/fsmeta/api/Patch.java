@@ -27,7 +27,7 @@ public record Patch(long directory, long id, long attempt, long baseVersion, Com
 
     /** Returns whether the commit gets a label. */
     public boolean hasLabel() {
-        return !isJob || !label.name().isEmpty();
+        return (!isJob && lineage == null) || !label.name().isEmpty();
     }
 
     /** Creates a patch of the live directory. */

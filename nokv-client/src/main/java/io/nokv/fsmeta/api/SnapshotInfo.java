@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.api;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,10 +21,20 @@ public record SnapshotInfo(String mount, long rootInode, long readVersion, Strin
      *
      * @param path the absolute path of its directory at its version
      * @param parents the versions from which it was published; null unless it is a version of a tracked dataset
+     * @param shownAt the version at which its directory last got its tree, or {@link #AT_CREATION}, or {@link #NEVER}
      */
-    public record Fixed(EntryPath path, String message, String author, @Nullable List<Long> parents) {
+    public record Fixed(EntryPath path, String message, String author, @Nullable List<Long> parents, long shownAt) {
+        /** The {@code shownAt} of a snapshot of the live directory. */
+        public static final long AT_CREATION = 0;
+        /** The {@code shownAt} of a version of a branch. */
+        public static final long NEVER = -1;
         public static final int MAX_MESSAGE_BYTES = 4_096;
         public static final int MAX_AUTHOR_BYTES = 255;
+
+        /** Creates the properties of a snapshot of the live directory. */
+        public Fixed(EntryPath path, String message, String author, @Nullable List<Long> parents) {
+            this(path, message, author, parents, AT_CREATION);
+        }
 
         /** Creates the properties of a snapshot whose parents, if it has any, are named only in its message. */
         public Fixed(EntryPath path, String message, String author) {
@@ -33,7 +44,7 @@ public record SnapshotInfo(String mount, long rootInode, long readVersion, Strin
         /** Returns these properties without the line in which releases 0.8.0 and 0.9.0 have repeated the parents. */
         public Fixed withoutLineOfParents() {
             return parents != null && parents.equals(Lineage.parentsIn(message))
-                    ? new Fixed(path, Lineage.withoutParents(message), author, parents)
+                    ? new Fixed(path, Lineage.withoutParents(message), author, parents, shownAt)
                     : this;
         }
     }
@@ -76,5 +87,27 @@ public record SnapshotInfo(String mount, long rootInode, long readVersion, Strin
             }
         }
         return List.copyOf(newest.values());
+    }
+
+    /** Returns the version at which the directory last got the tree of this snapshot, or {@link Fixed#NEVER}. */
+    public long shownAt() {
+        return fixed == null || fixed.shownAt == Fixed.AT_CREATION ? readVersion : fixed.shownAt;
+    }
+
+    /** Returns whether one of a dataset's labels was published as a version with parents. */
+    public static boolean areTracked(List<SnapshotInfo> labels) {
+        return labels.stream().anyMatch(label -> label.fixed != null && label.fixed.parents != null);
+    }
+
+    /** Returns whether this is the result of a {@link VersionMerge}, which no list of snapshots has. */
+    public boolean isTrial() {
+        return fixed != null && expiresAtMillis != 0;
+    }
+
+    /** Returns the one of a dataset's labels that its path shows, or null. The directory may have changed since. */
+    public static @Nullable SnapshotInfo shown(List<SnapshotInfo> labels) {
+        return labels.stream().filter(one -> one.shownAt() != Fixed.NEVER)
+                .max(Comparator.comparingLong(SnapshotInfo::shownAt).thenComparingLong(SnapshotInfo::readVersion))
+                .orElse(null);
     }
 }

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.client;
 import com.google.protobuf.ByteString;
 import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.Drafts;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.HistoryMark;
 import io.nokv.fsmeta.api.MergeConflict;
@@ -11,6 +12,7 @@ import io.nokv.fsmeta.api.MergeResult;
 import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.PatchBatch;
 import io.nokv.fsmeta.api.PatchEdit;
+import io.nokv.fsmeta.api.VersionMerge;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireDrafts;
 import io.nokv.fsmeta.grpc.wire.WirePatches;
@@ -18,7 +20,9 @@ import io.nokv.fsmeta.grpc.wire.WireValues;
 import io.nokv.proto.fsmeta.v1.AttachDraftRequest;
 import io.nokv.proto.fsmeta.v1.CloneSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.DropDraftRequest;
+import io.nokv.proto.fsmeta.v1.FindRetiredLabelsRequest;
 import io.nokv.proto.fsmeta.v1.ListDraftsRequest;
+import io.nokv.proto.fsmeta.v1.ListWritableDirectoriesRequest;
 import io.nokv.proto.fsmeta.v1.MarkHistoryRequest;
 import io.nokv.proto.fsmeta.v1.MergeDraftResponse;
 import io.nokv.proto.fsmeta.v1.ReadPatchRequest;
@@ -120,5 +124,26 @@ record RemoteDrafts(ClientConnection connection) implements Drafts {
     @Override
     public boolean hasHistory(String mount, HistoryMark mark) {
         return connection.call(Rpc.CHECK_HISTORY, WirePatches.mark(mount, mark)).getPresent();
+    }
+
+    @Override
+    public VersionMerge.Result mergeVersions(String mount, VersionMerge merge, LongConsumer progress) {
+        return WireDrafts.result(AnswerReader.last(connection.newCall(Rpc.MERGE_VERSIONS), "the merge",
+                WireDrafts.request(mount, merge), response -> progress.accept(0)));
+    }
+
+    @Override
+    public List<String> retiredLabels(String mount, EntryPath path, List<String> labels) {
+        return List
+                .copyOf(connection.call(Rpc.FIND_RETIRED_LABELS, FindRetiredLabelsRequest.newBuilder().setMount(mount)
+                        .setPath(ByteString.copyFrom(path.bytes())).addAllLabels(labels).build()).getLabelsList());
+    }
+
+    @Override
+    public List<EntryPath> writableDirectories(String mount) {
+        return connection
+                .call(Rpc.LIST_WRITABLE_DIRECTORIES,
+                        ListWritableDirectoriesRequest.newBuilder().setMount(mount).build())
+                .getPathsList().stream().map(path -> EntryPath.of(path.toByteArray())).toList();
     }
 }

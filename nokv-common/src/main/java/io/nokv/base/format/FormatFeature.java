@@ -30,6 +30,8 @@ public enum FormatFeature {
     CLOSED_VERSIONS(10, "the protection of a private file's earlier versions"),
     /** An earlier release cannot read the edits of such a patch. */
     JOB_PATCHES(10, "the atomic commit of a job"),
+    /** An earlier release would read the live directory in place of such a version, and take the newest label for the shown one. */
+    BRANCH_VERSIONS(10, "a version of a branch or of a merge"),
     ;
 
     private final int format;

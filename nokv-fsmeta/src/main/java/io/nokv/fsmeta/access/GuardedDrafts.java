@@ -2,6 +2,7 @@ package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.Drafts;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.HistoryMark;
 import io.nokv.fsmeta.api.Lineage;
@@ -14,8 +15,14 @@ import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.PatchBatch;
 import io.nokv.fsmeta.api.PatchEdit;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.VersionMerge;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /** The {@link Drafts} of one user. A merge needs the right to read the draft and to write the origin, so a reviewer can publish another user's draft. */
 record GuardedDrafts(LocalNamespace all, Rights rights, CallGuard guard) implements Drafts {
@@ -125,11 +132,11 @@ record GuardedDrafts(LocalNamespace all, Rights rights, CallGuard guard) impleme
         rights.requireWrite(mount);
         LongConsumer checked = guard.whileWritableInOneCommit(mount, patch.directory(), progress);
         guard.requireSeen(mount, patch.directory(), patch.baseVersion());
-        if (!patch.isJob()) {
-            // A job checks each directory that it enters instead.
+        Lineage lineage = patch.lineage();
+        // A job checks each directory that it enters instead, and a branch takes nothing from the live tree.
+        if (!patch.isJob() && (lineage == null || !lineage.isBranch())) {
             guard.requireNoPrivateDirectories(mount, patch.directory(), 0);
         }
-        Lineage lineage = patch.lineage();
         if (lineage != null && !lineage.parents().isEmpty()) {
             guard.requireComparable(mount, lineage.parentDirectory(), lineage.parents().getFirst());
         }
@@ -146,5 +153,48 @@ record GuardedDrafts(LocalNamespace all, Rights rights, CallGuard guard) impleme
     public boolean hasHistory(String mount, HistoryMark mark) {
         rights.requireRead(mount);
         return all.drafts().hasHistory(mount, mark);
+    }
+
+    @Override
+    public VersionMerge.Result mergeVersions(String mount, VersionMerge merge, LongConsumer progress) {
+        guard.requireSeen(mount, merge.directory(), 0);
+        Stream.of(merge.base(), merge.ours(), merge.theirs())
+                .forEach(side -> guard.requireComparable(mount, side.directory(), side.version()));
+        VersionMerge.Result result = guard.change(List.of(mount),
+                () -> all.drafts().mergeVersions(mount, merge, progress));
+        SnapshotInfo version = result.version();
+        return version == null
+                ? result
+                : new VersionMerge.Result(guard.read(mount, 0, () -> version, part -> part.withVisiblePath(version)),
+                        result.digest(),
+                        result.conflicts(), result.conflictCount(), result.notices(), result.warnings());
+    }
+
+    @Override
+    public List<String> retiredLabels(String mount, EntryPath path, List<String> labels) {
+        rights.requireRead(mount);
+        try (NamespaceView view = CallGuard.latest(all)) {
+            long nearest = SnapshotPlace.atPath(view, mount, new SnapshotInfo.Fixed(path, "", ""));
+            if (!guard.read(mount, 0, () -> true, part -> part.lists(nearest))) {
+                throw new NamespaceException(Reason.NOT_FOUND, "mount " + mount + " has no directory " + path);
+            }
+        }
+        return all.drafts().retiredLabels(mount, path, labels);
+    }
+
+    @Override
+    public List<EntryPath> writableDirectories(String mount) {
+        rights.requireRead(mount);
+        Set<Long> granted = rights.changeable(mount);
+        if (granted == null) {
+            return all.drafts().writableDirectories(mount);
+        }
+        try (NamespaceView view = CallGuard.latest(all); NamespaceView live = view.withoutTrash()) {
+            List<EntryPath> paths = live.batchGetAttr(mount, List.copyOf(granted)).stream().filter(Objects::nonNull)
+                    .map(directory -> EntryPath.of(view.pathOf(mount, directory.inode()))).toList();
+            return paths.stream()
+                    .filter(path -> paths.stream().noneMatch(above -> !above.equals(path) && path.startsWith(above)))
+                    .sorted(Comparator.comparing(EntryPath::toString)).toList();
+        }
     }
 }

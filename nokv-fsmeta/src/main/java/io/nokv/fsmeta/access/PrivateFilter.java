@@ -11,10 +11,13 @@ import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.exec.change.PrivateChanges;
 import io.nokv.fsmeta.record.Inodes;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -109,12 +112,14 @@ record PrivateFilter(NamespaceView all, String mount, long login, KnownPaths pat
                     batch.add(next.directory());
                 }
                 long[] directories = batch.build().toArray();
-                if (retainOpen(directories).length < directories.length) {
-                    throw new NamespaceException(Reason.PERMISSION_DENIED,
-                            "the tree of " + paths.entry(top) + " of mount "
-                                    + mount
-                                    + " has a private directory of another user; its creator or a superuser can share"
-                                    + " it with chmod, or move it out of the tree");
+                LongPredicate isOpen = Set.copyOf(Arrays.stream(retainOpen(directories)).boxed().toList())::contains;
+                // Parents precede their entries, so the user sees the name of the first one.
+                OptionalLong closed = Arrays.stream(directories).filter(isOpen.negate()).findFirst();
+                if (closed.isPresent()) {
+                    throw new NamespaceException(Reason.PERMISSION_DENIED, "the tree of " + paths.entry(top)
+                            + " of mount " + mount
+                            + " has a private directory of another user, " + paths.entry(closed.getAsLong())
+                            + "; its creator or a superuser can share it with chmod, or move it out of the tree");
                 }
             }
         }

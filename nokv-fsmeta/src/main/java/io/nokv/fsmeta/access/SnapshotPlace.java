@@ -88,6 +88,6 @@ final class SnapshotPlace {
                         : prefixes.get(visible).parent();
         return new SnapshotInfo(snapshot.mount(), snapshot.rootInode(), snapshot.readVersion(), snapshot.label(),
                 snapshot.createdAtMillis(), snapshot.owner(), snapshot.expiresAtMillis(), snapshot.keepsHistory(),
-                new SnapshotInfo.Fixed(path, fixed.message(), fixed.author(), fixed.parents()));
+                new SnapshotInfo.Fixed(path, fixed.message(), fixed.author(), fixed.parents(), fixed.shownAt()));
     }
 }

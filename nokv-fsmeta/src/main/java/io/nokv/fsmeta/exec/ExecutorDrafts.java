@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec;
 
 import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.Drafts;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.HistoryMark;
 import io.nokv.fsmeta.api.MergeOptions;
@@ -9,12 +10,14 @@ import io.nokv.fsmeta.api.MergeResult;
 import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.PatchBatch;
 import io.nokv.fsmeta.api.PatchEdit;
+import io.nokv.fsmeta.api.VersionMerge;
 import io.nokv.fsmeta.exec.draft.DraftTable;
 import io.nokv.fsmeta.exec.draft.HistoryMarks;
 import io.nokv.fsmeta.exec.draft.PatchTable;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.exec.snapshot.PathSelection;
+import io.nokv.fsmeta.exec.snapshot.RetiredLabels;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -89,5 +92,20 @@ record ExecutorDrafts(NamespaceParts parts, CallGate gate) implements Drafts {
     @Override
     public boolean hasHistory(String mount, HistoryMark mark) {
         return gate.read(mount, 0, reads -> HistoryMarks.has(reads, mark));
+    }
+
+    @Override
+    public VersionMerge.Result mergeVersions(String mount, VersionMerge merge, LongConsumer progress) {
+        return gate.change(() -> parts.versionMerges.merge(mount, merge, progress));
+    }
+
+    @Override
+    public List<String> retiredLabels(String mount, EntryPath path, List<String> labels) {
+        return gate.read(mount, 0, reads -> RetiredLabels.among(reads, path, labels));
+    }
+
+    @Override
+    public List<EntryPath> writableDirectories(String mount) {
+        return gate.read(mount, 0, _ -> List.of(EntryPath.of("/")));
     }
 }

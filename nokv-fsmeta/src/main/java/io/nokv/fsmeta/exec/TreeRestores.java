@@ -28,7 +28,7 @@ record TreeRestores(NamespaceParts parts, String mount, int atOnce, LongConsumer
     /** Implements {@link Namespace#restorePath}. */
     PathRestore.Result byPath(PathRestore path) {
         parts.runner.awaitDurable();
-        return holding(path.version(), then -> run(TreeSide.ofEntry(then, path.source()),
+        return restoring(path.source(), path.version(), then -> run(TreeSide.ofEntry(then, path.source()),
                 new RestoreRequest(mount, path.source(), path.version(), path.directory(), path.name(), path.missing(),
                         path.origin(), true, CallContext.current().era()),
                 path.isAtomic()));
@@ -38,7 +38,7 @@ record TreeRestores(NamespaceParts parts, String mount, int atOnce, LongConsumer
     RestoreResult byInode(Namespace namespace, long directory, long version, RestoreResult.Missing missing,
             boolean fromItself) {
         long era = CallContext.current().era();
-        return holding(version, then -> {
+        return restoring(directory, version, then -> {
             TreeSide tree = new TreeSide(then, directory);
             NamespaceReads now = parts.mounts.reads(parts.runner.latest(), mount);
             // A user with rights on a part of the mount may have none on the parent.
@@ -74,11 +74,14 @@ record TreeRestores(NamespaceParts parts, String mount, int atOnce, LongConsumer
         return restore.describe(parts.runner.latest().version(), result);
     }
 
-    private <T> T holding(long version, Function<NamespaceReads, T> action) {
+    private <T> T restoring(long top, long version, Function<NamespaceReads, T> action) {
         Permissions.notForIdentities("restoring a tree");
         View view = parts.viewAt(version);
         try (History.Retention _ = parts.runner.history().retain(view.version(), "comparison")) {
-            return action.apply(parts.mounts.reads(view, mount));
+            NamespaceReads then = parts.mounts.reads(view, mount);
+            T result = action.apply(then);
+            parts.commitLabels.restored(parts.transactions, then, top);
+            return result;
         }
     }
 }

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.grpc;
 
 import com.google.protobuf.ByteString;
 import io.nokv.fsmeta.api.DraftInfo;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.MergeConflict;
 import io.nokv.fsmeta.api.MergeResult;
@@ -21,10 +22,14 @@ import io.nokv.proto.fsmeta.v1.DiffTreesRequest;
 import io.nokv.proto.fsmeta.v1.DraftConflict;
 import io.nokv.proto.fsmeta.v1.DraftDetails;
 import io.nokv.proto.fsmeta.v1.DropDraftRequest;
+import io.nokv.proto.fsmeta.v1.FindRetiredLabelsResponse;
 import io.nokv.proto.fsmeta.v1.ListDraftsRequest;
 import io.nokv.proto.fsmeta.v1.ListDraftsResponse;
+import io.nokv.proto.fsmeta.v1.ListWritableDirectoriesResponse;
 import io.nokv.proto.fsmeta.v1.MergeDraftRequest;
 import io.nokv.proto.fsmeta.v1.MergeDraftResponse;
+import io.nokv.proto.fsmeta.v1.MergeVersionsRequest;
+import io.nokv.proto.fsmeta.v1.MergeVersionsResponse;
 import io.nokv.proto.fsmeta.v1.PatchAttempt;
 import io.nokv.proto.fsmeta.v1.PublishPatchResponse;
 import io.nokv.proto.fsmeta.v1.ReadPatchRequest;
@@ -34,6 +39,7 @@ import io.nokv.proto.fsmeta.v1.RollbackResponse;
 import io.nokv.proto.fsmeta.v1.SnapshotDiffResponse;
 import io.nokv.proto.fsmeta.v1.StagePatchRequest;
 import io.nokv.proto.fsmeta.v1.StagePatchResponse;
+import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 
@@ -50,6 +56,14 @@ record DraftCalls(Namespace namespace) {
         binder.bind(Rpc.DROP_DRAFT, this::drop);
         binder.bind(Rpc.STAGE_PATCH, this::stage);
         binder.bind(Rpc.READ_PATCH, this::read);
+        binder.bind(Rpc.LIST_WRITABLE_DIRECTORIES, request -> ListWritableDirectoriesResponse.newBuilder()
+                .addAllPaths(namespace.drafts().writableDirectories(WireRequests.mount(request.getMount())).stream()
+                        .map(path -> ByteString.copyFrom(path.bytes())).toList())
+                .build());
+        binder.bind(Rpc.FIND_RETIRED_LABELS, request -> FindRetiredLabelsResponse.newBuilder()
+                .addAllLabels(namespace.drafts().retiredLabels(WireRequests.mount(request.getMount()),
+                        EntryPath.of(request.getPath().toByteArray()), List.copyOf(request.getLabelsList())))
+                .build());
         binder.bind(Rpc.MARK_HISTORY, request -> WirePatches.mark(request.getMount(),
                 namespace.drafts().markHistory(WireRequests.mount(request.getMount()))));
         binder.bind(Rpc.CHECK_HISTORY, request -> CheckHistoryResponse.newBuilder().setPresent(
@@ -75,6 +89,11 @@ record DraftCalls(Namespace namespace) {
                 WirePatches.patch(request),
                 reporting(to, edits -> PublishPatchResponse.newBuilder().setEdits(edits).build()));
         to.send(PublishPatchResponse.newBuilder().setDone(true).setCommitVersion(version).build());
+    }
+
+    void mergeVersions(MergeVersionsRequest request, AnswerStream.Outlet<MergeVersionsResponse> to) {
+        to.send(WireDrafts.result(namespace.drafts().mergeVersions(WireRequests.mount(request.getMount()),
+                WireDrafts.merge(request), reporting(to, _ -> MergeVersionsResponse.getDefaultInstance()))));
     }
 
     private ListDraftsResponse list(ListDraftsRequest request) {

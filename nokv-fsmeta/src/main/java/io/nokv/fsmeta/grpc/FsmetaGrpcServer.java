@@ -43,6 +43,8 @@ import io.nokv.proto.fsmeta.v1.DiffTreesRequest;
 import io.nokv.proto.fsmeta.v1.FSMetadataGrpc;
 import io.nokv.proto.fsmeta.v1.MergeDraftRequest;
 import io.nokv.proto.fsmeta.v1.MergeDraftResponse;
+import io.nokv.proto.fsmeta.v1.MergeVersionsRequest;
+import io.nokv.proto.fsmeta.v1.MergeVersionsResponse;
 import io.nokv.proto.fsmeta.v1.PatchAttempt;
 import io.nokv.proto.fsmeta.v1.PublishPatchResponse;
 import io.nokv.proto.fsmeta.v1.RestoreSubtreeRequest;
@@ -299,6 +301,11 @@ public final class FsmetaGrpcServer implements AutoCloseable {
         AnswerStream.Method<PatchAttempt, PublishPatchResponse> publish = new AnswerStream.Method<>(Rpc.PUBLISH_PATCH,
                 admitted(admission, drafts::publish), metrics.recorder(Rpc.PUBLISH_PATCH), failures, streams, threads);
         service.addMethod(Rpc.PUBLISH_PATCH.method(), publish::start);
+        AnswerStream.Method<MergeVersionsRequest, MergeVersionsResponse> mergeVersions = new AnswerStream.Method<>(
+                Rpc.MERGE_VERSIONS,
+                admitted(admission, drafts::mergeVersions), metrics.recorder(Rpc.MERGE_VERSIONS), failures, streams,
+                threads);
+        service.addMethod(Rpc.MERGE_VERSIONS.method(), mergeVersions::start);
         AnswerStream.Method<CheckUsageRequest, CheckUsageResponse> check = new AnswerStream.Method<>(Rpc.CHECK_USAGE,
                 new UsageChecks(namespace), metrics.recorder(Rpc.CHECK_USAGE), failures, streams, threads);
         service.addMethod(Rpc.CHECK_USAGE.method(), check::start);

@@ -153,18 +153,26 @@ public final class VersionHistory {
         return found;
     }
 
+    /** Returns the versions of the history that stand for a label or a trial. */
+    private static List<Long> published(SnapshotInfo version) {
+        return version.isTrial()
+                ? Objects.requireNonNull(Objects.requireNonNull(version.fixed()).parents())
+                : List.of(version.readVersion());
+    }
+
     /**
      * Returns the version from which two others are merged.
      *
      * @throws IOException if there is none, if there are several, or if it is retired. Another base could bring back removed files
      */
     public SnapshotInfo mergeBase(SnapshotInfo a, SnapshotInfo b) throws IOException {
-        NavigableSet<Long> common = ancestry(List.of(a.readVersion()));
-        common.retainAll(ancestry(List.of(b.readVersion())));
+        NavigableSet<Long> common = ancestry(published(a));
+        common.retainAll(ancestry(published(b)));
         String both = a.label() + " and " + b.label();
         String remedy = "; name another with nokv merge LABEL --base BASE";
         if (common.isEmpty()) {
-            if (!nodes.keySet().containsAll(ancestry(List.of(a.readVersion(), b.readVersion())))) {
+            if (!nodes.keySet().containsAll(ancestry(published(a)))
+                    || !nodes.keySet().containsAll(ancestry(published(b)))) {
                 throw new IOException("the history no longer has the common ancestor of " + both + remedy);
             }
             throw new IOException(both + " have no common ancestor, as after nokv push --revive; merge them in Git, or"
@@ -189,13 +197,15 @@ public final class VersionHistory {
         // The kept labels at or below each child of a version, by their positions.
         Map<Long, List<BitSet>> branches = new HashMap<>();
         int kept = 0;
+        SnapshotInfo shown = SnapshotInfo
+                .shown(nodes.values().stream().map(Node::snapshot).filter(Objects::nonNull).toList());
         for (Node node : nodes.descendingMap().values()) {
             List<BitSet> children = Objects.requireNonNullElse(branches.remove(node.version), List.of());
             BitSet below = new BitSet();
             children.forEach(below::or);
             if (node.snapshot != null) {
-                // The newest label proves to the next push that the live directory has no other changes.
-                if (kept == 0 || named.contains(node.version) || isFork(children, below)) {
+                // The shown label proves to the next push that the live directory has no other changes.
+                if (node.snapshot.equals(shown) || named.contains(node.version) || isFork(children, below)) {
                     below.set(kept++);
                 } else {
                     unneeded.add(node.snapshot);

@@ -187,6 +187,25 @@ public final class Keys {
         return start(mount, MOUNT_GROUP, RowKind.HISTORY_MARK).u64(writer).toBytes();
     }
 
+    /** Returns the prefix of the heads of all overlays. */
+    public static byte[] overlayHeads() {
+        return kindPrefix(SYSTEM_MOUNT, MOUNT_GROUP, RowKind.OVERLAY);
+    }
+
+    /** Returns the key of a page of an overlay. Its head is page 0 of {@link #SYSTEM_MOUNT}. */
+    public static byte[] overlay(long mount, long version, long page) {
+        return start(mount, MOUNT_GROUP, RowKind.OVERLAY).orderedUnsigned(version).orderedUnsigned(page).toBytes();
+    }
+
+    public static byte[] retiredLabel(long mount, long hash) {
+        return start(mount, MOUNT_GROUP, RowKind.RETIRED_LABEL).u64(hash).toBytes();
+    }
+
+    /** Returns the kind of a namespace key, or null if it is unknown. */
+    public static RowKind kindOf(byte[] key) {
+        return RowKind.ofLetter(key[endOfNumber(key, endOfNumber(key, MAGIC.length + 1))]);
+    }
+
     public static byte[] closedVersions(long mount) {
         return start(mount, MOUNT_GROUP, RowKind.CLOSED_VERSIONS).toBytes();
     }

@@ -22,7 +22,8 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
         RowKey.Totals, RowKey.Journal,
         RowKey.Xattr, RowKey.Session, RowKey.OpenFile, RowKey.Locks, RowKey.Openings, RowKey.SessionFile, RowKey.Anchor,
         RowKey.JobLease, RowKey.SourceRow, RowKey.IndexBuild, RowKey.IndexEntry, RowKey.ColumnIndexRow,
-        RowKey.Table, RowKey.PatchPart, RowKey.Mark, RowKey.ClosedVersions, RowKey.Reserved {
+        RowKey.Table, RowKey.PatchPart, RowKey.Mark, RowKey.ClosedVersions, RowKey.Overlay, RowKey.RetiredLabel,
+        RowKey.Reserved {
     /** What is said of a key that cannot be read. */
     String UNKNOWN = "a row";
 
@@ -125,6 +126,12 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
 
     record JobLease(long mount, String job) implements RowKey {}
 
+    /** One of the rows that {@link io.nokv.fsmeta.record.history.OverlayRecord} describes. */
+    record Overlay(long mount, long version, long page) implements RowKey {}
+
+    /** The marker of a retired fixed snapshot, by a hash of its path and label. */
+    record RetiredLabel(long mount, long hash) implements RowKey {}
+
     /** The login that has made a shared file private. The row outlives the file. */
     record ClosedVersions(long mount, long inode) implements RowKey {}
 
@@ -226,6 +233,8 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
                 case SourceRow _ -> "the source of a directory";
                 case PatchPart _ -> "a staged patch";
                 case Mark _ -> "a history mark";
+                case Overlay _ -> "the files of a branch";
+                case RetiredLabel _ -> "the record of a retired label";
                 case ClosedVersions c -> "the privacy of inode " + c.inode;
                 case JobLease _ -> "the lease of a restore or clone";
                 case IndexEntry _ -> "an index of extended attributes";
@@ -368,6 +377,8 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
             case SOURCE -> SourceRecord.parseKey(mount, in);
             case PATCH -> new PatchPart(mount, in.u64(), in.orderedUnsigned(), in.u64());
             case HISTORY_MARK -> new Mark(mount, in.u64());
+            case OVERLAY -> new Overlay(mount, in.orderedUnsigned(), in.orderedUnsigned());
+            case RETIRED_LABEL -> new RetiredLabel(mount, in.u64());
             case CLOSED_VERSIONS -> new ClosedVersions(mount, in.orderedUnsigned());
             case JOB_LEASE -> new JobLease(mount, new String(in.rest(), StandardCharsets.UTF_8));
             case INDEX_BUILD -> new IndexBuild(mount, in.orderedUnsigned());

@@ -15,7 +15,7 @@ public enum RowKind {
     BLOB_OWNER('o'), RESTORE('e'), SNAPSHOT_SCHEDULE('s'), SNAPSHOT_TOTALS('w'), EXACT_SNAPSHOTS('x'),
     POSTGRES_MODE('m'), DRAFT('f'), VERSION_LEASE('l'),
     RECORDED_PATH('g'), TABLE('a'), TABLE_DATA('z'), PATCH('q'), HISTORY_MARK('n'), MIGRATION('^'),
-    LEASE_FLAG(']'), CLOSED_VERSIONS('[');
+    LEASE_FLAG(']'), CLOSED_VERSIONS('['), OVERLAY('`'), RETIRED_LABEL('{');
 
     private final int letter;
 
@@ -31,6 +31,8 @@ public enum RowKind {
     public static RowKind ofLetter(int letter) {
         return switch (letter) {
             case '[' -> CLOSED_VERSIONS;
+            case '`' -> OVERLAY;
+            case '{' -> RETIRED_LABEL;
             case ']' -> LEASE_FLAG;
             case '^' -> MIGRATION;
             case '_' -> MOUNT_DEFAULTS;

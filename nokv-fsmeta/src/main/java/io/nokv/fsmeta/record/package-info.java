@@ -18,6 +18,7 @@
  *   the settings of a mount's journal      0    j   mount               {@link io.nokv.fsmeta.record.journal.JournalSettings}
  *   the next mount number                  0    F                       {@link io.nokv.fsmeta.record.settings.FenceRecord}
  *   new snapshots keep only their version  0    x                       {@link io.nokv.fsmeta.record.MarkerRecord}
+ *   the head of an overlay                 0    `   version 0           {@link io.nokv.fsmeta.record.history.OverlayRecord}
  *   the last restore of the database       0    e                       {@link io.nokv.fsmeta.record.settings.RestoreRecord}
  *   a restore that is not completed yet    0    e   01                  {@link io.nokv.fsmeta.record.settings.RestoreRecord#marker}
  *
@@ -42,6 +43,8 @@
  *   the next free group                    0    F                       {@link io.nokv.fsmeta.record.settings.GroupFenceRecord}
  *   lease on a restore or clone            0    J   name bytes          {@link io.nokv.fsmeta.record.session.JobLeaseRecord}
  *   a file that was made private           0    [   inode               {@link io.nokv.fsmeta.record.NumberRecord}
+ *   the index or a page of an overlay      0    `   version page        {@link io.nokv.fsmeta.record.history.OverlayRecord}
+ *   a retired label                        0    &#123; hash                empty body
  *   the source of a directory              0    i   part number         {@link io.nokv.fsmeta.record.SourceRecord}
  *   the same as N above, in format 3       0    N   group               empty body
  *   a blob that only a pin or a hold keeps 0    p   version id          empty body

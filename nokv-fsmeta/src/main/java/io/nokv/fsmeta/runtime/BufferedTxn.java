@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
@@ -83,6 +84,16 @@ class BufferedTxn implements Txn {
             encode(out, counters.get(i), values.get(i));
         }
         return out.size() > maxBytes ? null : out.finish();
+    }
+
+    @Override
+    public void forEachWritten(BiConsumer<byte[], byte[]> rows) {
+        requireOpen();
+        for (var own = visible.up(Bytes.EMPTY, true); own != null; own = visible.up(own.getKey(), false)) {
+            if (own.getValue().shows()) {
+                rows.accept(own.getKey(), own.getValue().over(beneath(own.getValue(), own.getKey())));
+            }
+        }
     }
 
     private static void encode(ByteWriter out, byte[] key, byte[] value) {
@@ -253,7 +264,7 @@ class BufferedTxn implements Txn {
         requireOpen();
         byte[] start = from.clone();
         byte[] end = to == null ? null : to.clone();
-        return new MergedRows(source(), visible, start, end, reverse);
+        return new MergedRows(source(), visible, 0, start, end, reverse);
     }
 
     @Override

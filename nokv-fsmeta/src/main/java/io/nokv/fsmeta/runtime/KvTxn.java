@@ -274,6 +274,10 @@ final class KvTxn extends BufferedTxn implements Spillable {
             throw new NokvException(FailureCode.VERSION_TOO_OLD,
                     "version " + version() + " can only be read: the safe point has passed it");
         }
+        if (stored() instanceof OverlayView && buffer.size() != 0) {
+            throw new NokvException(FailureCode.VERSION_TOO_OLD,
+                    "version " + version() + " can only be read: it is that of a branch");
+        }
         byte[] changed = finishDeferredChecks();
         if (changed != null) {
             return new CommitOutcome.Conflict(changed);

@@ -29,6 +29,7 @@ import io.nokv.lsm.DiskSpace;
 import io.nokv.lsm.EngineOptions;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
     private final FormatGate format;
     private final History history;
     private final CommitLog commitLog;
+    private final Overlays overlays = new Overlays(this::latest);
     private volatile CommitGate gate = CommitGate.OPEN;
 
     /** Takes over {@code kv}: closing this closes it. */
@@ -131,12 +133,12 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
 
     @Override
     public long readVersion() {
-        return kv.readVersion().value();
+        return overlays.issued(kv.readVersion()).value();
     }
 
     @Override
     public View latest() {
-        return view(kv.readerAtReadVersion(kv.readVersion()));
+        return view(kv.readerAtReadVersion(overlays.issued(kv.readVersion())));
     }
 
     @Override
@@ -151,6 +153,24 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
 
     @Override
     public View viewAt(long version) {
+        return overlays.over(storedAt(version));
+    }
+
+    @Override
+    public boolean hasOverlay(long version) {
+        return overlays.find(version) != null;
+    }
+
+    @Override
+    public void forEachOverlaid(long version, BiConsumer<byte[], byte[]> rows) {
+        Overlay overlay = overlays.find(version);
+        if (overlay != null) {
+            overlay.forEach(rows);
+        }
+    }
+
+    @Override
+    public View storedAt(long version) {
         if (version < 0) {
             throw NokvException.invalid("negative version " + version);
         }
@@ -166,7 +186,7 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
     public Txn begin(long version) {
         SafePoint.Hold hold = holdFor(new Timestamp(version));
         try {
-            return new KvTxn(kv, view(kv.readerAt(hold.version())), hold, gate);
+            return new KvTxn(kv, overlays.over(view(kv.readerAt(hold.version()))), hold, gate);
         } catch (RuntimeException e) {
             hold.close();
             throw e;
@@ -197,7 +217,7 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
 
     private Txn begin(Supplier<Timestamp> present, Function<Timestamp, RowReader> reader) {
         while (true) {
-            Timestamp version = present.get();
+            Timestamp version = overlays.issued(present.get());
             try {
                 SafePoint.Hold hold = kv.hold(version, "transaction");
                 return new KvTxn(kv, view(reader.apply(version)), hold, gate);

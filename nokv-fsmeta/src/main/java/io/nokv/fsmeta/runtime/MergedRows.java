@@ -16,6 +16,8 @@ final class MergedRows implements View.Rows {
     private final View source;
     private View.Rows stored;
     private final BufferedWrites buffer;
+    /** The version that the rows of the buffer report. */
+    private final long ownVersion;
     private final byte[] from;
     /** The key at which the scan starts. It is after {@link #from} if the scan skips {@link DeletedHeads}. */
     private byte[] start;
@@ -43,8 +45,9 @@ final class MergedRows implements View.Rows {
     private byte[] value;
 
     /** @param to null: no end */
-    MergedRows(View source, BufferedWrites buffer, byte[] from, byte[] to, boolean reverse) {
+    MergedRows(View source, BufferedWrites buffer, long ownVersion, byte[] from, byte[] to, boolean reverse) {
         this.source = source;
+        this.ownVersion = ownVersion;
         this.start = !reverse && buffer instanceof WriteBuffer writes ? writes.scanStart(from, to) : from;
         this.openedAt = buffer.changeCount();
         this.stored = source.scan(start, to, reverse);
@@ -174,7 +177,7 @@ final class MergedRows implements View.Rows {
 
     @Override
     public long version() {
-        return value == null ? stored.version() : 0;
+        return value == null ? stored.version() : ownVersion;
     }
 
     @Override

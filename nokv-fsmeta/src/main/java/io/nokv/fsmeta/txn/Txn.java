@@ -3,6 +3,7 @@ package io.nokv.fsmeta.txn;
 import io.nokv.base.codec.CounterRecord;
 import io.nokv.base.memory.MemoryPool;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -160,6 +161,11 @@ public interface Txn extends View, AutoCloseable {
     /** Returns null if all writes must stay in memory. */
     default @Nullable Spillable spillable() {
         return null;
+    }
+
+    /** Passes the written rows to a consumer in key order, with null for a deleted row. The consumer must not write to this transaction. */
+    default void forEachWritten(BiConsumer<byte[], byte @Nullable []> rows) {
+        throw new UnsupportedOperationException("this type of transaction cannot list its writes");
     }
 
     /** The keys that were written since {@code mark}, each once. Nothing may have been spilled since. */

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.Identifiers;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A transactional, versioned store of byte strings. Thread-safe. Versions are hybrid timestamps: {@code millis << 18 | logical}. */
@@ -175,4 +176,17 @@ public interface TxnRunner extends FormatGate, AutoCloseable {
 
     @Override
     void close();
+
+    /** Returns whether {@link #viewAt} shows the rows of a branch at a version. Nothing that is cached for other versions holds there. May wait. */
+    default boolean hasOverlay(long version) {
+        return false;
+    }
+
+    /** Passes the rows of a version's overlay to a consumer, with null for a deleted row. */
+    default void forEachOverlaid(long version, BiConsumer<byte[], byte @Nullable []> rows) {}
+
+    /** Works like {@link #viewAt}, but shows only the rows that commits have written. */
+    default View storedAt(long version) {
+        return viewAt(version);
+    }
 }

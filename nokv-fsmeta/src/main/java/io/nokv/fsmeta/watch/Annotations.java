@@ -3,6 +3,7 @@ package io.nokv.fsmeta.watch;
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,11 @@ public final class Annotations {
                 ? events
                 : new ByteWriter(1 + ByteWriter.varintBytes(deltas.length) + deltas.length + events.length)
                         .u8(WITH_DELTAS).bytes(deltas).raw(events).finish();
+    }
+
+    /** Returns the entry of a commit that only reserves versions. */
+    public static byte[] withoutEvents() {
+        return FeedEvents.encode(List.of());
     }
 
     /** Returns an entry for the readers of totals, which has nothing but the deltas. */

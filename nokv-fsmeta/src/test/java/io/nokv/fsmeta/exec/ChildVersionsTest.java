@@ -58,6 +58,7 @@ class ChildVersionsTest {
     private Drafts drafts;
     private long ds;
     private int serial;
+    private boolean isBranch;
 
     private void open(NamespaceUnderTest opened) {
         fs = opened;
@@ -89,7 +90,7 @@ class ChildVersionsTest {
         serial++;
         Patch patch = new Patch(ds, serial, serial, 0, new CommitLabel(name, "why", ""), parent == null
                 ? new Lineage(List.of(), 0, force)
-                : new Lineage(List.of(label(parent).readVersion()), label(parent).rootInode(), force));
+                : new Lineage(List.of(label(parent).readVersion()), label(parent).rootInode(), force, isBranch));
         drafts.stagePatch(MOUNT, patch, 0, List.of(edits));
         return patch;
     }
@@ -149,6 +150,7 @@ class ChildVersionsTest {
         SplittableRandom random = new SplittableRandom(seed);
         List<TreeMap<String, String>> expected = new ArrayList<>(List.of(new TreeMap<>(tree("v1"))));
         long inodes = usedInodes() - 2;
+        int shown = 0;
         while (expected.size() < Tier.size(40, 400)) {
             int parent = random.nextInt(expected.size());
             TreeMap<String, String> tree = new TreeMap<>(expected.get(parent));
@@ -156,11 +158,18 @@ class ChildVersionsTest {
                     .toArray(PatchEdit[]::new);
             expected.add(tree);
             String name = "v" + expected.size();
+            isBranch = store != TestStore.REFERENCE && random.nextBoolean();
+            shown = isBranch ? shown : expected.size() - 1;
             publish(name, "v" + (parent + 1), false, edits);
             String replay = "replay: ./nokv test ChildVersionsTest --seed " + seed;
             assertEquals(tree, tree(name), replay);
             assertParent("v" + (parent + 1), name);
-            assertEquals(inodes + tree.size(), usedInodes(), "nothing is in the trash; " + replay);
+            assertEquals(inodes + expected.get(shown).size(), usedInodes(), "nothing is in the trash; " + replay);
+            Map<String, String> live = new TreeMap<>();
+            list(ds, "", 0, live);
+            assertEquals(expected.get(shown), live, replay);
+            int earlier = random.nextInt(expected.size());
+            assertEquals(expected.get(earlier), tree("v" + (earlier + 1)), replay);
         }
     }
 
@@ -329,7 +338,7 @@ class ChildVersionsTest {
         fs.unlink(ofLive, "b");
         merge(ofLive, "v2");
         assertEquals(Map.of("exp", "exp"), tree("v2"));
-        assertNull(label("v2").fixed().parents());
+        assertParent("exp", "v2");
     }
 
     @Test
@@ -339,7 +348,8 @@ class ChildVersionsTest {
         assertEquals("why", SnapshotRecord
                 .decode(fs.runner.latest().get(Keys.snapshot(1, ds, label("v2").readVersion()))).fixed().message());
         // This is the row of a label in format 8.
-        fs.namespace().createFixedSnapshot(MOUNT, ds, "old", "why\n\nParents: " + label("v1").readVersion(), "", false);
+        fs.namespace().createFixedSnapshot(MOUNT, fs.mkdir(ROOT, "other"), "old",
+                "why\n\nParents: " + label("v1").readVersion(), "", false);
         assertEquals("why", label("old").fixed().message());
         assertParent("v1", "old");
     }

@@ -71,6 +71,7 @@ import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.PatchBatch;
 import io.nokv.fsmeta.api.PatchEdit;
 import io.nokv.fsmeta.api.PathRestore;
+import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
@@ -94,6 +95,7 @@ import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.fsmeta.api.UpgradeCheck;
 import io.nokv.fsmeta.api.Uploads;
 import io.nokv.fsmeta.api.UsageReport;
+import io.nokv.fsmeta.api.VersionMerge;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.api.WriteLimits;
 import io.nokv.fsmeta.api.Xattr;
@@ -542,6 +544,20 @@ final class RpcScenarios {
                 c -> c.drafts().readPatch(MOUNT, ROOT, -1, 4)));
         all.add(scenario(Rpc.PUBLISH_PATCH, call("publishPatch", MOUNT, patch), 9L,
                 c -> c.drafts().publishPatch(MOUNT, patch, _ -> {})));
+        VersionMerge versions = new VersionMerge(ROOT, "a/b", new TreeRef(MOUNT, 1, 2), new TreeRef(MOUNT, 3, 4),
+                new TreeRef(MOUNT, 5, 6), MergeOptions.Winner.DRAFT);
+        all.add(scenario(Rpc.MERGE_VERSIONS, call("mergeVersions", MOUNT, versions),
+                new VersionMerge.Result(
+                        new SnapshotInfo(MOUNT, ROOT, 7, "key", 8, Principals.NO_ID, 9, false,
+                                new SnapshotInfo.Fixed(EntryPath.of("/d"), "", "", List.of(4L, 6L),
+                                        SnapshotInfo.Fixed.NEVER)),
+                        "sha256:0", List.of(new VersionMerge.Conflict("a", "moved to b")), 2, List.of("n"),
+                        List.of("w")),
+                c -> c.drafts().mergeVersions(MOUNT, versions, _ -> {})));
+        all.add(scenario(Rpc.FIND_RETIRED_LABELS, call("retiredLabels", MOUNT, EntryPath.of("/d"), List.of("v1", "v2")),
+                List.of("v2"), c -> c.drafts().retiredLabels(MOUNT, EntryPath.of("/d"), List.of("v1", "v2"))));
+        all.add(scenario(Rpc.LIST_WRITABLE_DIRECTORIES, call("writableDirectories", MOUNT), List.of(EntryPath.of("/d")),
+                c -> c.drafts().writableDirectories(MOUNT)));
         HistoryMark mark = new HistoryMark(-4, 5);
         all.add(scenario(Rpc.MARK_HISTORY, call("markHistory", MOUNT), mark, c -> c.drafts().markHistory(MOUNT)));
         all.add(scenario(Rpc.CHECK_HISTORY, call("hasHistory", MOUNT, mark), true,

@@ -76,7 +76,8 @@ class RecordsTest {
                 new RowKey.Session(3, Long.MAX_VALUE), new RowKey.OpenFile(3, (300L << 24) + 9, 1L << 40),
                 new RowKey.Locks(3, (300L << 24) + 9), new RowKey.Openings(3, (300L << 24) + 9),
                 new RowKey.SessionFile(3, 299, 77, (300L << 24) + 9), new RowKey.Anchor(3, 299),
-                new RowKey.PatchPart(3, -4, 2, -5), new RowKey.Mark(3, -6),
+                new RowKey.PatchPart(3, -4, 2, -5), new RowKey.Mark(3, -6), new RowKey.Overlay(3, 9, 2),
+                new RowKey.RetiredLabel(3, -7),
                 new RowKey.ClosedVersions(3, 7), new RowKey.JobLease(3, "job"), new RowKey.Migration(0),
                 new RowKey.LeaseFlag(0),
                 new RowKey.SourceRow(3, 0, 7L << 24),
@@ -136,6 +137,8 @@ class RecordsTest {
                 j.part() == 0 ? JournalKeys.settings(j.mount()) : new JournalKeys(j.mount(), 7).page(9);
             case RowKey.SourceRow s -> SourceRecord.key(s.mount(), s.number());
             case RowKey.PatchPart p -> Keys.patchPart(p.mount(), p.user(), p.part(), p.id());
+            case RowKey.Overlay o -> Keys.overlay(o.mount(), o.version(), o.page());
+            case RowKey.RetiredLabel r -> Keys.retiredLabel(r.mount(), r.hash());
             case RowKey.Mark m -> Keys.historyMark(m.mount(), m.writer());
             case RowKey.ClosedVersions c -> Keys.closedVersions(c.mount(), c.inode());
             case RowKey.JobLease j -> Keys.jobLease(j.mount(), j.job());

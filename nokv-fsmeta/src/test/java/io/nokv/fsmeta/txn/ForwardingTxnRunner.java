@@ -4,6 +4,7 @@ import io.nokv.base.codec.CounterRecord;
 import io.nokv.fsmeta.api.Rows;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -32,6 +33,16 @@ public class ForwardingTxnRunner implements TxnRunner, History, CommitLog {
     @Override
     public View viewAt(long version) {
         return store.viewAt(version);
+    }
+
+    @Override
+    public boolean hasOverlay(long version) {
+        return store.hasOverlay(version);
+    }
+
+    @Override
+    public void forEachOverlaid(long version, BiConsumer<byte[], byte[]> rows) {
+        store.forEachOverlaid(version, rows);
     }
 
     @Override
@@ -127,6 +138,11 @@ public class ForwardingTxnRunner implements TxnRunner, History, CommitLog {
     /** A transaction of the store. Reads with versions go through {@link #get} and {@link #versionOf}. */
     public static class ForwardingTxn implements Txn {
         protected final Txn txn;
+
+        @Override
+        public void forEachWritten(BiConsumer<byte[], byte[]> rows) {
+            txn.forEachWritten(rows);
+        }
 
         protected ForwardingTxn(Txn txn) {
             this.txn = txn;

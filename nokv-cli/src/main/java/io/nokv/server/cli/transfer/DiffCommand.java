@@ -13,6 +13,7 @@ import io.nokv.server.versioning.Pointer;
 import io.nokv.server.versioning.Report;
 import io.nokv.server.versioning.TrackedPath;
 import io.nokv.server.versioning.Transfers;
+import io.nokv.server.versioning.VersionFinder;
 import io.nokv.server.versioning.WorkingCopy;
 import io.nokv.sqlline.ControlCharacters;
 import java.io.IOException;
@@ -154,6 +155,6 @@ public final class DiffCommand implements Callable<Integer> {
         if (side.label != null) {
             return dataset.version(side.label);
         }
-        return pointer == null ? null : pointer.resolve(dataset, transfers);
+        return pointer == null ? null : new VersionFinder(dataset, transfers).resolve(pointer);
     }
 }

@@ -8,6 +8,7 @@ import io.nokv.server.cli.support.NamespaceArguments;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cli.support.Times;
+import io.nokv.server.versioning.Dataset;
 import io.nokv.server.versioning.Pointer;
 import io.nokv.server.versioning.TrackedPath;
 import java.io.IOException;
@@ -43,19 +44,26 @@ public final class LogCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Table table = new Table("path", "label", "parents", "state", "created_at", "author", "message");
+        Table table = new Table("path", "label", "parents", "state", "created_at", "author", "message", "shown");
         try (TrackedSession session = new TrackedSession(where, terminal, S3Settings.DEFAULT)) {
             for (TrackedPath path : TrackedSession.require(argument, terminal)) {
                 Pointer pointer = Pointer.read(path.pointerFile());
-                VersionHistory history = session.open(path, pointer).history();
+                Dataset dataset = session.open(path, pointer);
+                VersionHistory history = dataset.history();
+                SnapshotInfo shown = dataset.shown();
                 for (VersionHistory.Node node : history.nodes()) {
                     List<String> parents = node.parents().stream().map(history::nameOf).toList();
                     SnapshotInfo kept = node.snapshot();
                     table.row(path.relative(), node.label(), json ? parents : String.join(", ", parents),
-                            kept == null ? "retired" : node.version() == pointer.version() ? "current" : "kept",
+                            kept == null
+                                    ? "retired"
+                                    : node.version() == pointer.version()
+                                            || (pointer.name().isMerge() && node.label().equals(pointer.label()))
+                                                    ? "current"
+                                                    : "kept",
                             kept == null ? null : Times.ofMillis(kept.createdAtMillis()),
                             kept == null ? null : Objects.requireNonNull(kept.fixed()).author(),
-                            kept == null ? null : VersionHistory.message(kept));
+                            kept == null ? null : VersionHistory.message(kept), kept != null && kept.equals(shown));
                 }
             }
         } catch (IOException | InvalidPathException e) {

@@ -14,10 +14,12 @@ import io.nokv.server.versioning.GitReferences;
 import io.nokv.server.versioning.Pointer;
 import io.nokv.server.versioning.Report;
 import io.nokv.server.versioning.Transfers;
+import io.nokv.server.versioning.VersionFinder;
 import io.nokv.sqlline.ControlCharacters;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -132,18 +134,17 @@ public final class PruneCommand implements Callable<Integer> {
         return found;
     }
 
-    /** Returns the labels that serve the pointers of a dataset whose own versions are gone. */
+    /** Returns the labels that serve the pointers of a dataset whose own versions are gone, or are merges. */
     private Set<Long> findSubstitutes(TrackedSession session, Dataset dataset, List<Pointer> pointers)
             throws IOException {
         List<SnapshotInfo> labels = dataset.versions();
         Transfers transfers = new Transfers(TrackedSession.DEFAULT_THREADS, _ -> {});
         Set<Long> found = new HashSet<>();
+        Map<Dataset, VersionFinder> finders = new HashMap<>();
         for (Pointer pointer : pointers) {
-            SnapshotInfo equal = labels.stream().anyMatch(pointer::names)
-                    ? null
-                    : pointer.find(session.open(pointer), transfers);
-            if (equal != null) {
-                found.add(equal.readVersion());
+            if (labels.stream().noneMatch(pointer::names)) {
+                finders.computeIfAbsent(session.open(pointer), one -> new VersionFinder(one, transfers)).needed(pointer)
+                        .forEach(label -> found.add(label.readVersion()));
             }
         }
         return found;

@@ -17,6 +17,7 @@ import io.nokv.server.versioning.CachedPull;
 import io.nokv.server.versioning.Dataset;
 import io.nokv.server.versioning.FolderState;
 import io.nokv.server.versioning.FolderTarget;
+import io.nokv.server.versioning.GitHooks;
 import io.nokv.server.versioning.LocalTree;
 import io.nokv.server.versioning.Pointer;
 import io.nokv.server.versioning.Pull;
@@ -29,6 +30,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,7 +56,7 @@ public final class PullCommand extends FolderCommand {
     @Parameters(index = "1", arity = "0..1", paramLabel = "DIR", description = "The local folder. It is created if necessary.")
     private @Nullable String destination;
 
-    @Option(names = "--latest", description = "Pulls the last push of any branch instead of the recorded version.")
+    @Option(names = "--latest", description = "Pulls the version that the dataset's path shows instead of the recorded one.")
     private boolean latest;
 
     @Option(names = "--only", paramLabel = "PATH", description = "Fetches or restores only this path, which is relative to the dataset. With --force, it discards your changes there. "
@@ -111,7 +114,7 @@ public final class PullCommand extends FolderCommand {
     private List<Outcome> pullAll(List<TrackedPath> paths, Transfers transfers) throws IOException {
         try {
             return forEachTracked(paths, destination == null ? null : path, transfers,
-                    (at, pointer, dataset, copy) -> pullTracked(at, pointer, dataset, copy, transfers));
+                    (at, pointer, dataset, copy) -> pullTracked(at, pointer, dataset, copy));
         } catch (CommandFailure e) {
             if (e.exitCode() != ExitCode.UNAVAILABLE || label != null || latest || destination != null) {
                 throw e;
@@ -134,27 +137,31 @@ public final class PullCommand extends FolderCommand {
         Report report = CachedPull.run(tracked, pointer, new WorkingCopy.Setting(terminal.environment(),
                 exclusions(tracked.data(), List.of(), where, tracked.localDirectory()), transfers, dryRun),
                 options(true, tracked.localDirectory()));
+        if (!dryRun && only.isEmpty() && report.conflicts().isEmpty()) {
+            GitHooks.recordLabel(tracked, progress);
+        }
         progress.notice("the server is unavailable, so " + tracked.relative() + " is pulled from the cache");
         return new Outcome(pointer.mount(), pointer.dataset(), pointer.label(), prefix(tracked, pointer), report,
                 PullCommand::explainConflicts);
     }
 
-    private Outcome pullTracked(TrackedPath tracked, Pointer pointer, Dataset dataset, WorkingCopy copy,
-            Transfers transfers) throws IOException {
+    private Outcome pullTracked(TrackedPath tracked, Pointer pointer, Dataset dataset, WorkingCopy copy)
+            throws IOException {
         boolean followsPointer = label == null && !latest && destination == null;
         SnapshotInfo version = label != null
                 ? dataset.version(label)
                 : latest || destination != null
-                        ? dataset.versions().stream().findFirst()
-                                .orElseThrow(
-                                        () -> new IOException(pointer.dataset() + " has no version that you may read"))
-                        : pointer.resolve(dataset, transfers);
+                        ? Optional.ofNullable(dataset.shown()).orElseThrow(
+                                () -> new IOException(pointer.dataset() + " has no version that you may read"))
+                        : copy.finder().resolve(pointer);
         Report report = copy.pull(version, options(followsPointer || pointer.names(version), tracked.localDirectory()));
         if (!dryRun && only.isEmpty() && report.conflicts().isEmpty()) {
-            TrackedSession.update(tracked, pointer, followsPointer ? version : null, pointer.isFile()).write(version,
-                    followsPointer ? "" : copy.digestOf(version));
+            TrackedSession.update(tracked, pointer, followsPointer ? Set.of(version) : Set.of(), pointer.isFile())
+                    .write(version, followsPointer ? "" : copy.digestOf(version));
+            GitHooks.recordLabel(tracked, progress);
         }
-        return new Outcome(pointer.mount(), pointer.dataset(), version.label(), prefix(tracked, pointer), report,
+        return new Outcome(pointer.mount(), pointer.dataset(), version.isTrial() ? pointer.label() : version.label(),
+                prefix(tracked, pointer), report,
                 PullCommand::explainConflicts);
     }
 

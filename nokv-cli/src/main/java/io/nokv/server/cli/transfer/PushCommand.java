@@ -21,7 +21,10 @@ import io.nokv.server.versioning.Dataset;
 import io.nokv.server.versioning.FileTree;
 import io.nokv.server.versioning.FolderState;
 import io.nokv.server.versioning.FolderTarget;
+import io.nokv.server.versioning.GitCommand;
+import io.nokv.server.versioning.GitHooks;
 import io.nokv.server.versioning.LocalTree;
+import io.nokv.server.versioning.MissingVersions;
 import io.nokv.server.versioning.Pointer;
 import io.nokv.server.versioning.Push;
 import io.nokv.server.versioning.Report;
@@ -32,13 +35,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -67,12 +71,18 @@ public final class PushCommand extends FolderCommand {
     @Option(names = "--replace", description = "Publishes a tracked path as it is, without a prompt, although it is missing, emptied or replaced, or has not pulled its version.")
     private boolean replace;
 
-    @Option(names = "--revive", description = "Publishes the version that a pointer names again, if the database has lost it. The path must have exactly its files. "
-            + "The pointer stays as it is.")
+    @Option(names = "--revive", description = "Publishes the versions that Git's commits name and the database has lost, from the folder and the cache. "
+            + "A retired version returns only if it is checked out. The pointers stay as they are.")
     private boolean revive;
 
     @Option(names = "--verify", description = "Reads the stored bytes, and uploads the missing or damaged files again. Earlier labels stay damaged.")
     private boolean verify;
+
+    @Mixin
+    private AdvanceArguments advance = new AdvanceArguments();
+
+    @Mixin
+    private CacheArguments cache = new CacheArguments();
 
     public PushCommand(Terminal terminal) {
         super(terminal, "push");
@@ -105,22 +115,54 @@ public final class PushCommand extends FolderCommand {
 
     private Outcome pushTracked(TrackedPath tracked, Pointer pointer, Dataset dataset, WorkingCopy copy,
             Transfers transfers) throws IOException {
+        boolean advances = advance.advances(tracked, terminal.environment(), progress);
+        MissingVersions missing = new MissingVersions(tracked, dataset, copy,
+                cache.open(tracked.localDirectory(), terminal.environment()), transfers, dryRun);
         WorkingCopy.Pushed pushed;
         if (revive) {
-            pushed = revive(pointer, dataset, copy, transfers);
+            Revival revival = new Revival(tracked, pointer, missing,
+                    new GitCommand(tracked.directory(), terminal.environment()), progress);
+            pushed = revival.run(new CommitLabel(Objects.toString(label, ""), message, ""));
+            SnapshotInfo shown = dryRun ? null : advances ? pushed.version() : revival.ofDefaultBranch();
+            if (shown != null) {
+                advance.show(dataset, shown, force, progress);
+            }
         } else {
-            SnapshotInfo parent = pointer.resolve(dataset, transfers);
-            pushed = copy.push(parent, options(label), label != null, this::confirmReplacement,
-                    TrackedSession.update(tracked, pointer, label == null ? parent : null, copy.isLocalFile()));
+            pushed = push(tracked, pointer, dataset, copy, missing, advances);
         }
         SnapshotInfo version = pushed.version();
-        return new Outcome(pointer.mount(), pointer.dataset(), version == null ? label : version.label(),
+        return new Outcome(pointer.mount(), pointer.dataset(),
+                version == null ? label : version.isTrial() ? pointer.label() : version.label(),
                 prefix(tracked, pointer.withType(copy.isLocalFile())), pushed.report(),
                 pushed.report().conflicts().isEmpty() ? paths -> paths : WorkingCopy.explainUnlabelled(dataset));
     }
 
-    private Push.Options options(@Nullable String name) {
-        return new Push.Options(TrackedSession.label(name, message), force, verify, dryRun);
+    private WorkingCopy.Pushed push(TrackedPath tracked, Pointer pointer, Dataset dataset, WorkingCopy copy,
+            MissingVersions missing, boolean advances) throws IOException {
+        SnapshotInfo parent = copy.finder().resolve(pointer);
+        Set<SnapshotInfo> ofPointer = new HashSet<>(label == null ? Set.of(parent) : Set.of());
+        WorkingCopy.Pushed pushed = copy.push(parent,
+                new Push.Options(TrackedSession.label(label, message), force, verify, dryRun, !advances),
+                label != null, this::confirmReplacement, equal -> {
+                    SnapshotInfo published = equal.isTrial()
+                            ? missing.publishMerge(pointer, equal, new CommitLabel("", message, ""))
+                            : equal;
+                    if (equal.isTrial()) {
+                        ofPointer.add(published);
+                    }
+                    if (advances) {
+                        advance.show(dataset, published, force, progress);
+                    }
+                    return published;
+                }, TrackedSession.update(tracked, pointer, ofPointer, copy.isLocalFile()));
+        if (!dryRun && pushed.version() != null) {
+            GitHooks.recordLabel(tracked, progress);
+            if (!advances && !pushed.report().differences().isEmpty()) {
+                progress.notice(dataset.top()
+                        + " stays as it is, because this is not the default branch; read the new version by its label");
+            }
+        }
+        return pushed;
     }
 
     private void confirmReplacement(String fact) {
@@ -130,20 +172,6 @@ public final class PushCommand extends FolderCommand {
         } else if (!replace) {
             progress.warn(WarningCode.STALE_FOLDER, fact + ", so the push needs --replace");
         }
-    }
-
-    /** Publishes a lost version, under its former label if that is free. It changes nothing if the pointer still has a version. */
-    private WorkingCopy.Pushed revive(Pointer pointer, Dataset dataset, WorkingCopy copy, Transfers transfers)
-            throws IOException {
-        SnapshotInfo found = pointer.find(dataset, transfers);
-        if (found != null) {
-            progress.notice("the database has the files of " + pointer.dataset() + "@" + pointer.label()
-                    + ", so nothing is revived");
-            return new WorkingCopy.Pushed(new Report(found.readVersion(), new TreeMap<>(), new TreeSet<>(), 0, 0, 0),
-                    found);
-        }
-        return copy.revive(pointer,
-                options(label == null && dataset.labelled(pointer.label()) == null ? pointer.label() : label));
     }
 
     private Report pushUntracked(Push.Options options, Transfers transfers) throws IOException {

@@ -1,7 +1,9 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
@@ -14,6 +16,7 @@ import io.nokv.server.project.Environment;
 import io.nokv.server.project.Project;
 import io.nokv.server.versioning.Dataset;
 import io.nokv.server.versioning.FolderTarget;
+import io.nokv.server.versioning.GitHooks;
 import io.nokv.server.versioning.GitSetup;
 import io.nokv.server.versioning.Pointer;
 import io.nokv.server.versioning.Push;
@@ -44,7 +47,7 @@ public final class TrackCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "PATH", description = "The local folder or file. It may be missing if the dataset exists.")
     private String local = "";
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "DATASET", description = "The directory in the mount. Default: that of a converted folder, or /datasets/ and the name of PATH.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "DATASET", description = "The directory in the mount. Default: that of a converted folder, or the name of PATH in /datasets, or else in the only directory that you may write.")
     private @Nullable String named;
 
     @Option(names = "--mount", paramLabel = "MOUNT", description = "The mount to use. Default: the configured mount, or \"default\".")
@@ -57,7 +60,7 @@ public final class TrackCommand implements Callable<Integer> {
     @Option(names = {"-m", "--message"}, paramLabel = "TEXT", description = "A description of the first version.")
     private String message = "";
 
-    @Option(names = "--accept", description = "Shares a private folder, or tracks an existing dataset, without a prompt. Its live directory then has the last push of any branch.")
+    @Option(names = "--accept", description = "Shares a folder that is private throughout, without a prompt.")
     private boolean accept;
 
     @Mixin
@@ -95,7 +98,7 @@ public final class TrackCommand implements Callable<Integer> {
             if (target != null) {
                 Dataset dataset = session.open(path, pointer);
                 try (WorkingCopy copy = session.workingCopy(path, false, dataset, transfers, false)) {
-                    copy.convert(pointer.resolve(dataset, transfers));
+                    copy.convert(copy.finder().resolve(pointer));
                 }
             }
             GitSetup.track(path, terminal.environment(), progress);
@@ -147,15 +150,16 @@ public final class TrackCommand implements Callable<Integer> {
     /** Writes the first pointer. It names an existing version of the dataset, or the first one, which this publishes. */
     private Pointer start(TrackedPath path, @Nullable FolderTarget target, CommitLabel first, TrackedSession session)
             throws IOException {
-        EntryPath directory = FolderCommand
-                .parse(named != null ? named : target != null ? target.dataset() : "/datasets/" + path.name());
+        String mountName = mount != null ? mount : target != null ? target.mount() : where.config().mount();
+        EntryPath directory = named == null && target == null
+                ? defaultDataset(session.namespace(), mountName, path.name())
+                : FolderCommand.parse(named != null ? named : Objects.requireNonNull(target).dataset());
         if (directory.name() == null) {
             throw new CommandFailure(ExitCode.USAGE,
                     "cannot track the root of a mount; name a directory, such as /datasets/images");
         }
-        Pointer unversioned = new Pointer(
-                mount != null ? mount : target != null ? target.mount() : where.config().mount(),
-                directory.toString(), Files.isRegularFile(path.data()), first.name(), 0, "", "");
+        Pointer unversioned = new Pointer(mountName,
+                directory.toString(), Files.isRegularFile(path.data()), first.name(), 0, "", "", List.of());
         Dataset dataset = session.open(path, unversioned);
         boolean isConverted = target != null && target.mount().equals(unversioned.mount())
                 && FolderCommand.parse(target.dataset()).equals(directory);
@@ -183,6 +187,23 @@ public final class TrackCommand implements Callable<Integer> {
         return pointer;
     }
 
+    /** Returns a path in {@code /datasets}, or else in the only directory that the user may write. */
+    private EntryPath defaultDataset(Namespace namespace, String mountName, String name) throws IOException {
+        EntryPath usual = FolderCommand.parse("/datasets/" + name);
+        // An earlier server cannot list the directories.
+        List<EntryPath> writable = namespace.storageFormat().newest() < FormatFeature.BRANCH_VERSIONS.format()
+                ? List.of()
+                : namespace.drafts().writableDirectories(mountName);
+        if (writable.isEmpty() || writable.stream().anyMatch(usual::startsWith)) {
+            return usual;
+        } else if (writable.size() > 1) {
+            throw new IOException("you may not write " + usual + "; name a dataset below one of "
+                    + Report.sample(writable.stream().map(EntryPath::toString).toList()) + ": nokv track " + local
+                    + " DATASET");
+        }
+        return FolderCommand.parse(writable.getFirst() + "/" + name);
+    }
+
     /** Returns the fixed snapshot that {@code --label} names if it is of a directory above the dataset, or else null. */
     private @Nullable SnapshotInfo findLabelAbove(Dataset dataset) {
         SnapshotInfo found = label == null ? null : dataset.labelled(label);
@@ -195,21 +216,10 @@ public final class TrackCommand implements Callable<Integer> {
     private Pointer pointToPart(Pointer unversioned, SnapshotInfo version, TrackedSession session) throws IOException {
         SnapshotInfo.Fixed fixed = Objects.requireNonNull(version.fixed());
         Pointer part = new Pointer(unversioned.mount(), unversioned.dataset(), unversioned.isFile(), version.label(),
-                version.readVersion(), "", fixed.path().toString());
+                version.readVersion(), "", fixed.path().toString(), List.of());
         Dataset dataset = session.open(part);
         dataset.requireIn(version);
-        if (fixed.parents() == null) {
-            confirmTracking(dataset);
-        }
         return part.to(version, dataset.digestOf(version));
-    }
-
-    private void confirmTracking(Dataset dataset) {
-        if (!accept) {
-            progress.confirm(dataset.top() + " exists. Once it is tracked, its live directory has the last push of any"
-                    + " branch, so programs that read it must read a label instead", "Track it?",
-                    "if they do, pass --accept");
-        }
     }
 
     /** Publishes the path as the first version of a missing or empty dataset. */
@@ -223,7 +233,7 @@ public final class TrackCommand implements Callable<Integer> {
         try (WorkingCopy copy = session.workingCopy(path, unversioned.isFile(), dataset, transfers, false);
                 TransferProgress.Display _ = progress.show()) {
             copy.confirmSymlink(_ -> {});
-            report = copy.push(null, new Push.Options(first, false, false, false), true, _ -> {},
+            report = copy.push(null, new Push.Options(first, false, false, false), true, _ -> {}, equal -> equal,
                     (version, digest) -> unversioned.to(version, digest).write(path.pointerFile())).report();
             if (!report.conflicts().isEmpty()) {
                 throw new IOException("another user has just created " + directory + "; run the command again");
@@ -238,6 +248,7 @@ public final class TrackCommand implements Callable<Integer> {
         }
         terminal.out().println(
                 FolderCommand.summary(terminal, "pushed", directory.toString(), first.name(), report, false));
+        GitHooks.recordLabel(path, progress);
         return Pointer.read(path.pointerFile());
     }
 
@@ -254,7 +265,6 @@ public final class TrackCommand implements Callable<Integer> {
                     + Report.sample(versions.stream().map(SnapshotInfo::label).toList())
                     + ". To label its live directory, run nokv snapshot create --fixed");
         }
-        confirmTracking(dataset);
         if (found == null && label != null) {
             return dataset.label(first);
         }

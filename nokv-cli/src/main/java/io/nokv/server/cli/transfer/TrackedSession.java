@@ -33,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -162,12 +163,12 @@ final class TrackedSession implements AutoCloseable {
     /**
      * Returns the writer of a pointer. It fails if a checkout has changed the file since the command read it.
      *
-     * @param resolved the version that the pointer stands for, or null. The pointer keeps its text for that version
+     * @param resolved the versions that the pointer stands for. It keeps its text for them
      */
-    static WorkingCopy.PointerUpdate update(TrackedPath path, Pointer read, @Nullable SnapshotInfo resolved,
+    static WorkingCopy.PointerUpdate update(TrackedPath path, Pointer read, Set<SnapshotInfo> resolved,
             boolean isFile) {
         return (version, digest) -> {
-            Pointer next = (version.equals(resolved) || read.names(version) ? read : read.to(version, digest))
+            Pointer next = (resolved.contains(version) || read.names(version) ? read : read.to(version, digest))
                     .withType(isFile);
             if (!Pointer.read(path.pointerFile()).equals(read)) {
                 throw new IOException(

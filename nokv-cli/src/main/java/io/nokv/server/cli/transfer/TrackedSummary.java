@@ -72,7 +72,7 @@ public record TrackedSummary(List<TrackedPath> paths, NamespaceArguments where, 
                     new WorkingCopy.Setting(terminal.environment(),
                             FolderCommand.exclusions(path.data(), namespace, where, path.localDirectory()),
                             transfers, true))) {
-                return copy.status(pointer.resolve(dataset, transfers));
+                return copy.status(copy.finder().resolve(pointer));
             }
         }
     }

@@ -9,10 +9,16 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.Uploads;
 import io.nokv.proto.fsmeta.v1.*;
+import io.nokv.proto.fsmeta.v1.FindRetiredLabelsRequest;
+import io.nokv.proto.fsmeta.v1.FindRetiredLabelsResponse;
 import io.nokv.proto.fsmeta.v1.GetAttachmentsRequest;
 import io.nokv.proto.fsmeta.v1.GetAttachmentsResponse;
 import io.nokv.proto.fsmeta.v1.GetWriteLimitsRequest;
 import io.nokv.proto.fsmeta.v1.GetWriteLimitsResponse;
+import io.nokv.proto.fsmeta.v1.ListWritableDirectoriesRequest;
+import io.nokv.proto.fsmeta.v1.ListWritableDirectoriesResponse;
+import io.nokv.proto.fsmeta.v1.MergeVersionsRequest;
+import io.nokv.proto.fsmeta.v1.MergeVersionsResponse;
 import io.nokv.proto.fsmeta.v1.PipelineCall.CallCase;
 import io.nokv.proto.fsmeta.v1.PipelineReply.ReplyCase;
 import java.util.List;
@@ -494,6 +500,18 @@ public final class Rpc<Q, R> {
             FSMetadataGrpc.getCheckHistoryMethod(), Kind.POINT_READ, 1, CallCase.CHECK_HISTORY,
             PipelineCall.Builder::setCheckHistory, PipelineCall::getCheckHistory, ReplyCase.CHECK_HISTORY,
             PipelineReply.Builder::setCheckHistory, PipelineReply::getCheckHistory);
+    public static final Rpc<FindRetiredLabelsRequest, FindRetiredLabelsResponse> FIND_RETIRED_LABELS = new Rpc<>(
+            FSMetadataGrpc.getFindRetiredLabelsMethod(), Kind.READ, 1, CallCase.FIND_RETIRED_LABELS,
+            PipelineCall.Builder::setFindRetiredLabels, PipelineCall::getFindRetiredLabels,
+            ReplyCase.FIND_RETIRED_LABELS,
+            PipelineReply.Builder::setFindRetiredLabels, PipelineReply::getFindRetiredLabels);
+    public static final Rpc<ListWritableDirectoriesRequest, ListWritableDirectoriesResponse> LIST_WRITABLE_DIRECTORIES = new Rpc<>(
+            FSMetadataGrpc.getListWritableDirectoriesMethod(), Kind.READ, 1, CallCase.LIST_WRITABLE_DIRECTORIES,
+            PipelineCall.Builder::setListWritableDirectories, PipelineCall::getListWritableDirectories,
+            ReplyCase.LIST_WRITABLE_DIRECTORIES,
+            PipelineReply.Builder::setListWritableDirectories, PipelineReply::getListWritableDirectories);
+    public static final Rpc<MergeVersionsRequest, MergeVersionsResponse> MERGE_VERSIONS = new Rpc<>(
+            FSMetadataGrpc.getMergeVersionsMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
     public static final Rpc<PatchAttempt, PublishPatchResponse> PUBLISH_PATCH = new Rpc<>(
             FSMetadataGrpc.getPublishPatchMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
 
@@ -563,7 +581,8 @@ public final class Rpc<Q, R> {
             CLOSE, CREATE_SESSION, RENEW_SESSION, DESTROY_SESSION, LIST_SESSIONS, SET_LOCK, GET_LOCK, SNAPSHOT_DIFF,
             LEASE_DIRECTORY, RENEW_DIRECTORY_LEASES,
             DIFF_TREES, ROLLBACK, CREATE_DRAFT, MERGE_DRAFT, LIST_DRAFTS, ATTACH_DRAFT, DROP_DRAFT,
-            STAGE_PATCH, READ_PATCH, PUBLISH_PATCH, MARK_HISTORY, CHECK_HISTORY,
+            STAGE_PATCH, READ_PATCH, PUBLISH_PATCH, MERGE_VERSIONS, FIND_RETIRED_LABELS, LIST_WRITABLE_DIRECTORIES,
+            MARK_HISTORY, CHECK_HISTORY,
             RESTORE_SUBTREE, CLONE_SUBTREE, CHECK_USAGE, WATCH_SUBTREE, WATCH, COPY_DATABASE, COPY_CLUSTER,
             SET_JOURNAL, DROP_JOURNAL, GET_JOURNAL, READ_CHANGES, CREATE_CONSUMER, DROP_CONSUMER, LIST_CONSUMERS,
             CLAIM_CHANGES, RELEASE_CHANGES,

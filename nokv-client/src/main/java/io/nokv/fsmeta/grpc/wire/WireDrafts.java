@@ -7,9 +7,12 @@ import io.nokv.fsmeta.api.MergeOptions;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.TreeRef;
+import io.nokv.fsmeta.api.VersionMerge;
 import io.nokv.proto.fsmeta.v1.DraftConflict;
 import io.nokv.proto.fsmeta.v1.DraftDetails;
 import io.nokv.proto.fsmeta.v1.MergeDraftRequest;
+import io.nokv.proto.fsmeta.v1.MergeVersionsRequest;
+import io.nokv.proto.fsmeta.v1.MergeVersionsResponse;
 import io.nokv.proto.fsmeta.v1.TreeVersion;
 import java.util.Optional;
 
@@ -82,16 +85,48 @@ public final class WireDrafts {
 
     /** Returns the options of a request, or fails with INVALID_ARGUMENT. */
     public static MergeOptions options(MergeDraftRequest request) {
-        MergeOptions.Winner winner = switch (request.getWinner()) {
-            case WINNER_UNSPECIFIED -> MergeOptions.Winner.NONE;
-            case WINNER_DRAFT -> MergeOptions.Winner.DRAFT;
-            case WINNER_ORIGIN -> MergeOptions.Winner.ORIGIN;
-            case UNRECOGNIZED -> throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "the field winner of the merge request has the unknown value " + request.getWinnerValue());
-        };
+        MergeOptions.Winner winner = winner(request.getWinner());
         return new MergeOptions(request.getVersion(), winner, request.getDryRun(), request.getIfUnchanged(),
                 request.getLabel().isEmpty() && request.getMessage().isEmpty()
                         ? null
                         : new CommitLabel(request.getLabel(), request.getMessage(), request.getAuthor()));
+    }
+
+    private static MergeOptions.Winner winner(MergeDraftRequest.Winner winner) {
+        return switch (winner) {
+            case WINNER_UNSPECIFIED -> MergeOptions.Winner.NONE;
+            case WINNER_DRAFT -> MergeOptions.Winner.DRAFT;
+            case WINNER_ORIGIN -> MergeOptions.Winner.ORIGIN;
+            case UNRECOGNIZED -> throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "the field winner of the merge request has an unknown value");
+        };
+    }
+
+    public static MergeVersionsRequest request(String mount, VersionMerge merge) {
+        return MergeVersionsRequest.newBuilder().setMount(mount).setDirectory(merge.directory()).setPart(merge.part())
+                .setBase(tree(merge.base())).setOurs(tree(merge.ours())).setTheirs(tree(merge.theirs()))
+                .setWinner(winner(merge.winner())).build();
+    }
+
+    public static VersionMerge merge(MergeVersionsRequest request) {
+        return new VersionMerge(request.getDirectory(), request.getPart(), tree(request.getBase()),
+                tree(request.getOurs()), tree(request.getTheirs()), winner(request.getWinner()));
+    }
+
+    public static MergeVersionsResponse result(VersionMerge.Result result) {
+        MergeVersionsResponse.Builder message = MergeVersionsResponse.newBuilder().setDone(true)
+                .setDigest(result.digest()).setConflictCount(result.conflictCount()).addAllNotices(result.notices())
+                .addAllWarnings(result.warnings());
+        Optional.ofNullable(result.version()).map(WireValues::snapshot).ifPresent(message::setVersion);
+        result.conflicts().forEach(one -> message.addConflictsBuilder().setPath(one.path()).setDetail(one.detail()));
+        return message.build();
+    }
+
+    public static VersionMerge.Result result(MergeVersionsResponse message) {
+        return new VersionMerge.Result(message.hasVersion() ? WireValues.snapshot(message.getVersion()) : null,
+                message.getDigest(),
+                message.getConflictsList().stream()
+                        .map(one -> new VersionMerge.Conflict(one.getPath(), one.getDetail())).toList(),
+                message.getConflictCount(), message.getNoticesList(), message.getWarningsList());
     }
 }

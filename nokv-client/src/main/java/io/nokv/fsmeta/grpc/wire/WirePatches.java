@@ -27,7 +27,8 @@ public final class WirePatches {
         Lineage lineage = patch.lineage();
         if (lineage != null) {
             message.setLineage(VersionLineage.newBuilder().addAllParents(lineage.parents())
-                    .setParentDirectory(lineage.parentDirectory()).setForce(lineage.force()));
+                    .setParentDirectory(lineage.parentDirectory()).setForce(lineage.force())
+                    .setBranch(lineage.isBranch()));
         }
         return message.build();
     }
@@ -37,7 +38,8 @@ public final class WirePatches {
         return new Patch(patch.getDirectory(), patch.getId(), patch.getAttempt(), patch.getBaseVersion(),
                 new CommitLabel(patch.getLabel(), patch.getMessage(), patch.getAuthor()),
                 patch.hasLineage()
-                        ? new Lineage(lineage.getParentsList(), lineage.getParentDirectory(), lineage.getForce())
+                        ? new Lineage(lineage.getParentsList(), lineage.getParentDirectory(), lineage.getForce(),
+                                lineage.getBranch())
                         : null,
                 patch.getJob());
     }

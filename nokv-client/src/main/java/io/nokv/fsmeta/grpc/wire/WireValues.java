@@ -269,6 +269,7 @@ public final class WireValues {
         if (fixed != null) {
             out.setFixed(true).setPath(ByteString.copyFrom(fixed.path().bytes())).setMessage(fixed.message())
                     .setAuthor(fixed.author());
+            out.setShownAt(fixed.shownAt());
             if (fixed.parents() != null) {
                 out.setLineage(VersionLineage.newBuilder().addAllParents(fixed.parents()));
             }
@@ -284,10 +285,11 @@ public final class WireValues {
 
     private static SnapshotInfo.Fixed fixed(SnapshotDetails s) {
         EntryPath path = EntryPath.of(s.getPath().toByteArray());
-        return s.hasLineage()
-                ? new SnapshotInfo.Fixed(path, s.getMessage(), s.getAuthor(),
-                        List.copyOf(s.getLineage().getParentsList()))
-                : new SnapshotInfo.Fixed(path, s.getMessage(), s.getAuthor());
+        return new SnapshotInfo.Fixed(path, s.getMessage(), s.getAuthor(),
+                s.hasLineage()
+                        ? List.copyOf(s.getLineage().getParentsList())
+                        : new SnapshotInfo.Fixed(path, s.getMessage(), s.getAuthor()).parents(),
+                s.getShownAt());
     }
 
     // ---- sessions ---------------------------------------------------------------------------------------------

@@ -18,6 +18,7 @@ import io.nokv.fsmeta.exec.content.Horizons;
 import io.nokv.fsmeta.exec.mount.Anchors;
 import io.nokv.fsmeta.exec.mount.InodeAllocation;
 import io.nokv.fsmeta.exec.mount.JournaledMounts;
+import io.nokv.fsmeta.exec.mount.OverlayAllocation;
 import io.nokv.fsmeta.exec.quota.UsageChanges;
 import io.nokv.fsmeta.exec.quota.UsageCommits;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
@@ -103,10 +104,10 @@ public final class ChangeSet {
     /** By the mount and the version from which this transaction copies. */
     private final Map<List<Long>, ClosedVersions> closedVersions = new HashMap<>(0);
 
-    ChangeSet(ChangeSets shared, Txn txn) {
+    ChangeSet(ChangeSets shared, Txn txn, InodeAllocation numbers) {
         this.shared = shared;
         this.txn = txn;
-        this.numbers = shared.numbers.begin();
+        this.numbers = numbers;
         this.anchors = shared.anchors.in(txn);
         this.events = new PendingEvents(txn, shared.ports.entropy());
         this.totals = new PendingDeltas(txn, shared.ports.entropy(), shared.options.totals().maxLoggedDirectories());
@@ -278,6 +279,13 @@ public final class ChangeSet {
         trial = true;
         defersQuotas = true;
         return this;
+    }
+
+    /** Gives the next new inode the number of its original, if these changes are an overlay and lack that number. A branch's files thus keep theirs. */
+    public void keepNumber(String mount, long inode) {
+        if (numbers instanceof OverlayAllocation overlay && on(mount).reads.inode(inode) == null) {
+            overlay.useNext(inode);
+        }
     }
 
     public boolean isTrial() {

@@ -12,6 +12,7 @@ import io.nokv.fsmeta.exec.mount.JournaledMounts;
 import io.nokv.fsmeta.exec.mount.LedMounts;
 import io.nokv.fsmeta.exec.mount.MountSettings;
 import io.nokv.fsmeta.exec.mount.Mounts;
+import io.nokv.fsmeta.exec.mount.OverlayAllocation;
 import io.nokv.fsmeta.exec.quota.Quotas;
 import io.nokv.fsmeta.exec.quota.UsageCommits;
 import io.nokv.fsmeta.exec.read.AncestorCache;
@@ -51,7 +52,7 @@ public final class ChangeSets {
     public final LiveSessions liveSessions;
     public final Anchors anchors;
     public final Horizons horizons;
-    final BlobReferences blobs;
+    public final BlobReferences blobs;
     public final BlobFence blobFence;
     final Attachments attachments;
     final FirstNames firstNames = new FirstNames();
@@ -92,7 +93,12 @@ public final class ChangeSets {
     }
 
     public ChangeSet begin(Txn txn) {
-        return new ChangeSet(this, txn);
+        return new ChangeSet(this, txn, numbers.begin());
+    }
+
+    /** Begins changes that become an overlay instead of being committed. */
+    public ChangeSet beginOverlay(Txn txn) {
+        return new ChangeSet(this, txn, new OverlayAllocation(numbers.begin()));
     }
 
     public Attachments attachments() {

@@ -20,6 +20,7 @@ import io.nokv.fsmeta.api.StepGuard;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.mount.Mounts;
+import io.nokv.fsmeta.exec.mount.OverlayAllocation;
 import io.nokv.fsmeta.exec.mount.RecordedPaths;
 import io.nokv.fsmeta.exec.quota.QuotaConfig;
 import io.nokv.fsmeta.exec.quota.QuotaScopes;
@@ -460,7 +461,8 @@ public final class MountChanges {
     /** The number of a new inode in {@code parent}, whose state the transaction sees as {@code seen}. */
     long newInode(boolean directory, long parent, DirectoryState seen) {
         long inode = directory ? changes.numbers.directory(mount) : changes.numbers.file(mount, parent, seen);
-        assumeNoRows(directory, inode);
+        // An overlay can reuse the number of a directory, whose group may still have rows.
+        assumeNoRows(directory && !(changes.numbers instanceof OverlayAllocation), inode);
         return inode;
     }
 

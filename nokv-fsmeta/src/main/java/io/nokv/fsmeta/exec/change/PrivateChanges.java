@@ -102,7 +102,8 @@ public final class PrivateChanges {
         }
     }
 
-    private static boolean excludesCaller(Creator creator, int mode) {
+    /** Returns whether an inode is private to another login than the caller, who is no superuser. */
+    public static boolean excludesCaller(Creator creator, int mode) {
         Actor actor = CallContext.current().actor();
         return actor != null && creator.excludes(actor.id(), mode) && actor.newGuard() != null;
     }

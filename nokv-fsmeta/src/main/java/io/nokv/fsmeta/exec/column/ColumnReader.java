@@ -60,7 +60,7 @@ public final class ColumnReader {
             return null;
         }
         long version = reads.view.version();
-        if (version != servedVersion && !cache.servesVersion(version)) {
+        if (version != servedVersion && (cache.runner.hasOverlay(version) || !cache.servesVersion(version))) {
             return null;
         }
         servedVersion = version;

@@ -28,8 +28,8 @@ import java.util.stream.Stream;
  * that drop whether the file was in the tree, and records the result beside the blob until its last reference is dropped too.
  */
 final class BlobHolders {
-    /** The loss of a reference. {@code inode} is 0 if a release before 0.5.0 wrote the drop. */
-    record Dropped(BlobId blob, long inode, long version, long size) {}
+    /** The loss of a reference. {@code inode} and {@code branch} are those of {@link io.nokv.fsmeta.record.blob.DropRecord.OfBlobs}. */
+    record Dropped(BlobId blob, long inode, long branch, long version, long size) {}
 
     /** The rows in one read. In format 5, each has a few bytes for every tree. */
     private static final int READ_ROWS = 128;
@@ -76,7 +76,9 @@ final class BlobHolders {
         for (Dropped drop : drops) {
             sizes.merge(drop.blob, drop.size, Math::max);
             BlobRecord blob = blobs.get(drop.blob);
-            if (blob != null && drop.inode == 0) {
+            if (blob != null && drop.branch != 0) {
+                addTrees(drop.blob, List.of(new PinRange(PinRange.ANY_ROOT, drop.branch, drop.branch)));
+            } else if (blob != null && drop.inode == 0) {
                 addTrees(drop.blob, List.of(new PinRange(PinRange.ANY_ROOT, blob.firstUse(), drop.version - 1)));
             } else if (blob != null) {
                 search.add(new HolderSearch.Reference(drop.inode, drop.blob, blob.firstUse()), drop.version);

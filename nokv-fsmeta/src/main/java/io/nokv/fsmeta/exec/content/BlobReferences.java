@@ -12,6 +12,7 @@ import io.nokv.fsmeta.exec.mount.Anchors;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.support.ExpiryClock;
 import io.nokv.fsmeta.record.ContentKeys;
+import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.blob.BlobRecord;
 import io.nokv.fsmeta.record.blob.DropRecord;
 import io.nokv.fsmeta.txn.RemoteReads;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
 /** The writer's side of reference counting: it increments the counters of blobs, and records removed references as drop rows. Thread-safe. */
 public final class BlobReferences {
     /** The blobs of one drop row. */
-    private static final int MAX_DROPPED_BLOBS = 1_000;
+    public static final int MAX_DROPPED_BLOBS = 1_000;
 
     private final Ports ports;
     private final ExpiryClock expiry;
@@ -61,19 +62,8 @@ public final class BlobReferences {
         Map<BlobId, BlobRecord> records = read(txn, mount, gained);
         long nowMillis = UploadLeases.nowMillis(expiry, txn);
         for (BlobId blob : gained) {
-            BlobRecord record = require(records, blob, nowMillis);
-            List<CounterRecord.Delta> deltas = new ArrayList<>();
-            deltas.add(CounterRecord.Delta.add(BlobRecord.REFERENCES, net.getOrDefault(blob, 0L)));
-            if (record.isUpload()) {
-                fence.checkFirstUse(txn, mount, blob);
-                deltas.add(CounterRecord.Delta.set(BlobRecord.FIRST_USE, txn.version() + 1));
-            }
-            if (record.origin() != null) {
-                deltas.add(CounterRecord.Delta.set(record.isUpload() ? BlobRecord.FIRST_FILE : BlobRecord.LAST_FILE,
-                        inode));
-            }
-            // The delta fails if the collector deletes the row first. Each concurrent first use has read below the commits of all the others.
-            txn.add(ContentKeys.blob(mount, blob), deltas);
+            addReferences(txn, mount, blob, require(records, blob, nowMillis), net.getOrDefault(blob, 0L), inode,
+                    txn.version() + 1);
         }
         List<DropRecord> drops = new ArrayList<>(droppedRanges);
         net.entrySet().stream().filter(e -> e.getValue() < 0).gather(Gatherers.windowFixed(MAX_DROPPED_BLOBS))
@@ -86,6 +76,44 @@ public final class BlobReferences {
             long anchor = anchors.of(mount, ContentKeys.content(mount, inode));
             txn.put(ContentKeys.drop(mount, anchor, txn.version(), newUniqueNumber()), drop.encode());
         }
+    }
+
+    /**
+     * Keeps the blobs of an overlay for as long as its version is pinned. Each gets one reference, which the same commit drops.
+     *
+     * @param files has one extent of each blob, with the inode of its file
+     */
+    public void holdFor(Txn txn, long mount, long branch, Map<Extent, Long> files) {
+        Map<BlobId, BlobRecord> records = read(txn, mount, files.keySet().stream().map(Extent::blob).toList());
+        long nowMillis = UploadLeases.nowMillis(expiry, txn);
+        Map<BlobId, Long> references = new TreeMap<>();
+        Map<BlobId, Long> sizes = new TreeMap<>();
+        files.forEach((extent, inode) -> {
+            addReferences(txn, mount, extent.blob(), require(records, extent.blob(), nowMillis), 1, inode, branch);
+            references.put(extent.blob(), 1L);
+            sizes.put(extent.blob(), blobSize(extent));
+        });
+        txn.put(ContentKeys.drop(mount, Keys.MOUNT_GROUP, txn.version(), newUniqueNumber()),
+                new DropRecord.OfBlobs(references, 0, sizes, branch).encode());
+    }
+
+    /** @param firstUse a lower bound on the first version that has the references */
+    private void addReferences(Txn txn, long mount, BlobId blob, BlobRecord record, long count, long inode,
+            long firstUse) {
+        List<CounterRecord.Delta> deltas = new ArrayList<>();
+        deltas.add(CounterRecord.Delta.add(BlobRecord.REFERENCES, count));
+        if (record.isUpload()) {
+            fence.checkFirstUse(txn, mount, blob);
+        }
+        if (record.isUpload() || record.firstUse() > firstUse) {
+            deltas.add(CounterRecord.Delta.set(BlobRecord.FIRST_USE, firstUse));
+        }
+        if (record.origin() != null) {
+            deltas.add(
+                    CounterRecord.Delta.set(record.isUpload() ? BlobRecord.FIRST_FILE : BlobRecord.LAST_FILE, inode));
+        }
+        // The delta fails if the collector deletes the row first. Each concurrent first use has read below the commits of all the others.
+        txn.add(ContentKeys.blob(mount, blob), deltas);
     }
 
     /** Implements {@link NamespaceView#blobUses}. A first use above the view's version is that of the view's own transaction. */

@@ -95,7 +95,7 @@ final class DropBatch {
             switch (drop.record) {
                 case DropRecord.OfBlobs blobs ->
                     blobs.references().forEach((blob, count) -> lose(new BlobHolders.Dropped(blob, blobs.inode(),
-                            drop.version, blobs.sizes().getOrDefault(blob, 0L)), count));
+                            blobs.branch(), drop.version, blobs.sizes().getOrDefault(blob, 0L)), count));
                 case DropRecord.OfRange range -> deleteRows(range, drop);
             }
         }
@@ -120,7 +120,8 @@ final class DropBatch {
         }
         for (Extent extent : extents) {
             txn.delete(ContentKeys.extent(mount, range.inode(), range.list(), extent.end()));
-            lose(new BlobHolders.Dropped(extent.blob(), range.inode(), drop.version, BlobReferences.blobSize(extent)),
+            lose(new BlobHolders.Dropped(extent.blob(), range.inode(), 0, drop.version,
+                    BlobReferences.blobSize(extent)),
                     1);
         }
         if (extents.size() == MAX_SIZE && extents.getLast().end() < range.to()) {

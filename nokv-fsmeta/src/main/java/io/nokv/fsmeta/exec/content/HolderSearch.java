@@ -215,6 +215,7 @@ final class HolderSearch {
     }
 
     private NamespaceReads readsAt(long version) {
-        return new NamespaceReads(runner.viewAt(version), mount.mount(), mount.name());
+        // The blobs of an overlay have drops of their own.
+        return new NamespaceReads(runner.storedAt(version), mount.mount(), mount.name());
     }
 }

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.draft;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -13,6 +14,7 @@ import io.nokv.fsmeta.exec.mount.MountWorker;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PrefixScan;
+import io.nokv.fsmeta.exec.request.Transactions;
 import io.nokv.fsmeta.exec.snapshot.Snapshots;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.BackgroundRounds;
@@ -24,8 +26,6 @@ import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.history.SnapshotRecord;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -78,11 +78,7 @@ public final class CommitLabels {
 
     /** Returns the fixed snapshots of a dataset, the newest first. They include those of earlier directories at its path. */
     List<SnapshotInfo> ofDataset(NamespaceReads reads, long directory) {
-        byte[] path = reads.pathOf(directory);
-        return snapshots.list(reads).stream()
-                .filter(one -> one.fixed() != null
-                        && (one.rootInode() == directory || Arrays.equals(one.fixed().path().bytes(), path)))
-                .sorted(Comparator.comparingLong(SnapshotInfo::readVersion).reversed()).toList();
+        return Snapshots.ofDataset(reads, directory, false);
     }
 
     /** Adds a {@linkplain #check checked} label to a transaction. The caller makes the commit depend on the path of {@code root}. */
@@ -90,17 +86,66 @@ public final class CommitLabels {
         add(m, root, label, UnaryOperator.identity());
     }
 
-    /** Works like {@link #add} for a version of a tracked dataset. It also adds the parents to the dataset's archive of versions. */
+    /** Works like {@link #add} for a version of a tracked dataset. */
     void addVersion(ChangeSet changes, String mount, long root, CommitLabel label, List<Long> parents) {
-        MountChanges m = changes.on(mount);
         Snapshots.requireFixedTexts(label.name(), label.message(), label.author());
-        NamespaceReads committed = new NamespaceReads(runner.viewAt(m.txn.version()), m.mount, m.reads.mountName);
-        VersionHistory.Xattrs xattrs = (directory, version) -> (version == 0
-                ? m.reads
-                : new NamespaceReads(runner.viewAt(version), m.mount, m.reads.mountName)).xattrs(directory);
-        new VersionHistory(xattrs, m.reads.mountName, root, ofDataset(committed, root)).archive(parents)
-                .forEach(changes::apply);
-        add(m, root, label, record -> record.withParents(parents));
+        archive(changes, mount, root, parents);
+        add(changes.on(mount), root, label, record -> record.withParents(parents));
+    }
+
+    /** Adds the parents of a new version to the archive in its tree. */
+    void archive(ChangeSet changes, String mount, long root, List<Long> parents) {
+        MountChanges m = changes.on(mount);
+        NamespaceReads committed = new NamespaceReads(runner.viewAt(m.txn.version()), m.mount, mount);
+        history(m.reads, root, ofDataset(committed, root)).archive(parents).forEach(changes::apply);
+    }
+
+    VersionHistory history(NamespaceReads reads, long root, List<SnapshotInfo> versions) {
+        return new VersionHistory((directory, version) -> (version == 0
+                ? reads
+                : new NamespaceReads(runner.viewAt(version), reads.mount, reads.mountName)).xattrs(directory),
+                reads.mountName, root, versions);
+    }
+
+    /** Makes a label the shown one of its dataset. The transaction gives the directory that tree. */
+    void show(MountChanges m, SnapshotInfo label) {
+        runner.require(FormatFeature.BRANCH_VERSIONS);
+        byte[] key = Keys.snapshot(m.mount, label.rootInode(), label.readVersion());
+        byte[] row = m.txn.get(key);
+        if (row == null) {
+            // The row has its provisional key. Moving it makes this transaction conflict.
+            m.txn.check(key);
+            move(new Mounts.Registered(m.reads.mountName, m.mount), label.rootInode());
+        } else {
+            m.txn.put(key,
+                    NamespaceReads.decoded(key, row, SnapshotRecord::decode).withShownAt(m.txn.version() + 1).encode());
+        }
+        Topic.FIXED_SNAPSHOTS.announce(m.txn, m.mount);
+        Topic.SNAPSHOT_LABELS.announce(m.txn, m.mount);
+        m.txn.requireUnchanged(Topic.SNAPSHOT_LABELS.of(m.mount), m.txn.version());
+    }
+
+    /** Records which labels the datasets in a tree show after that tree was restored from the version of {@code then}. */
+    public void restored(Transactions transactions, NamespaceReads then, long top) {
+        NamespaceReads now = new NamespaceReads(runner.latest(), then.mount, then.mountName);
+        List<SnapshotInfo> all = snapshots.list(now).stream().filter(SnapshotInfo::isFixed).toList();
+        List<SnapshotInfo> earlier = snapshots.list(then).stream().filter(SnapshotInfo::isFixed).toList();
+        for (long root : all.stream().map(SnapshotInfo::rootInode).distinct().toList()) {
+            List<SnapshotInfo> own = all.stream().filter(one -> one.rootInode() == root).toList();
+            SnapshotInfo restored = own.stream().filter(one -> one.readVersion() == then.view.version()).findFirst()
+                    .orElseGet(
+                            () -> SnapshotInfo.shown(earlier.stream().filter(one -> one.rootInode() == root).toList()));
+            if (restored != null && SnapshotInfo.areTracked(own) && then.directory(root) != null
+                    && TreeMerges.isAtOrBelow(then, root, top) && runner.isActive(FormatFeature.BRANCH_VERSIONS)) {
+                transactions.run(changes -> {
+                    MountChanges m = changes.on(then.mountName);
+                    snapshots.list(m.reads).stream()
+                            .filter(one -> one.rootInode() == root && one.readVersion() == restored.readVersion())
+                            .forEach(label -> show(m, label));
+                    return true;
+                });
+            }
+        }
     }
 
     private void add(MountChanges m, long root, CommitLabel label, UnaryOperator<SnapshotRecord> complete) {
@@ -109,12 +154,16 @@ public final class CommitLabels {
             // Moving the row of an earlier commit makes this transaction conflict, so it cannot overwrite that row.
             move(new Mounts.Registered(m.reads.mountName, m.mount), root);
         }
-        m.txn.put(key,
-                complete.apply(
-                        snapshots.claimFixed(m.txn, m.reads, root, label.name(), label.message(), label.author()))
-                        .encode());
-        m.labeled(root, label.name());
+        m.txn.put(key, complete.apply(claim(m, root, label)).encode());
         Topic.COMMIT_LABELS.announce(m.txn, m.mount);
+    }
+
+    /** Claims and announces a {@linkplain #check checked} label, and returns the row to store. */
+    SnapshotRecord claim(MountChanges m, long root, CommitLabel label) {
+        SnapshotRecord record = snapshots.claimFixed(m.txn, m.reads, root, label.name(), label.message(),
+                label.author());
+        m.labeled(root, label.name());
+        return record;
     }
 
     /** Moves the row after the commit. It does not fail, because the snapshot exists already. */

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec.draft;
 
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceView.EntryKey;
@@ -84,6 +85,7 @@ final class EntryWriter {
         Attributes a = source.attributes();
         Mutation.Create create = new Mutation.Create(mount, at.parent(), at.name(),
                 SubtreeClone.copyOf(changes, source.reader().reads(), a));
+        changes.keepNumber(mount, source.inode());
         StoredContent content = source.content();
         List<MutationResult> withContent = null;
         if (content.hasReferences() && !content.record().isPaged()) {
@@ -139,6 +141,21 @@ final class EntryWriter {
                         .toList(),
                 after.stream().filter(xattr -> changed.contains(xattr.name())).toList());
         count++;
+    }
+
+    /** Gives an entry a mode and the other attributes of a state. */
+    void setAttributes(TreeNode entry, int mode, AttributeMerge.State state) {
+        Attributes is = entry.attributes();
+        if (is.uid() != state.uid() || is.gid() != state.gid()) {
+            apply(new Mutation.SetAttr(mount, is.inode(), null, state.uid(), state.gid(), null, null, null, null));
+        }
+        setXattrs(is.inode(), entry.xattrs(), List.copyOf(state.xattrs().values()));
+        // A new owner or ACL can have changed the mode.
+        if (is.type() != FileType.SYMLINK && changes.on(mount).reads.getAttr(is.inode()).mode() != mode) {
+            PrivateChanges.adopt(changes.on(mount), is.inode(), state.modeSource().reader().reads(),
+                    state.modeSource().attributes());
+            apply(new Mutation.SetAttr(mount, is.inode(), mode, null, null, null, null, null, null));
+        }
     }
 
     private static <T> @Nullable T ifChanged(T wanted, T present) {

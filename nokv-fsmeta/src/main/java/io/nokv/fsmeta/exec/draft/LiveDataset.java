@@ -17,19 +17,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The live directory of a tracked dataset, compared with the label that holds its tree. That is the newest label, or an
- * older one to which a user has rolled the directory back. It retains the versions that it reads until it is closed.
- * Not thread-safe.
+ * The live directory of a tracked dataset, compared with the label that it shows. It retains the versions that it reads until it is closed. Not thread-safe.
  */
 final class LiveDataset implements AutoCloseable {
-    private static final int MAX_TESTED_LABELS = 1_000;
-    private static final int MAX_COMPARED_LABELS = 8;
-    private static final int TESTED_PATHS = 4;
     private static final int CHANGE_BYTES = 640;
     private static final int EXECUTABLE = 0100;
 
@@ -39,7 +32,7 @@ final class LiveDataset implements AutoCloseable {
     private final TxnRunner runner;
     private final TreeWork work;
     private final Deque<History.Retention> retained = new ArrayDeque<>();
-    private @Nullable SnapshotInfo holder;
+    private final @Nullable SnapshotInfo shown;
     /** Null until the first comparison. */
     private @Nullable List<Pair<TreeNode>> unlabelled;
 
@@ -48,17 +41,19 @@ final class LiveDataset implements AutoCloseable {
         this.top = top;
         this.labels = labels;
         this.work = work;
+        this.shown = SnapshotInfo.shown(labels);
     }
 
-    /** Returns whether a label was published as a version, so that the live directory can be of any branch. */
-    boolean isTracked() {
-        return labels.stream().anyMatch(label -> Objects.requireNonNull(label.fixed()).parents() != null);
+    /** Returns a live directory for changes that are not committed, and so cannot lose anything. */
+    static LiveDataset forOverlay(TxnRunner runner, TreeNode top, TreeWork work) {
+        LiveDataset live = new LiveDataset(runner, top, List.of(), work);
+        live.unlabelled = List.of();
+        return live;
     }
 
     /** Returns whether the live directory has this version, apart from its unlabelled changes. */
     boolean isAt(long version) {
-        unlabelled();
-        return holder != null && holder.readVersion() == version;
+        return shown != null && shown.readVersion() == version;
     }
 
     TreeNode treeOf(SnapshotInfo label) {
@@ -72,38 +67,9 @@ final class LiveDataset implements AutoCloseable {
     /** Returns the changes below the top that no label holds. Each pair has the live entry as {@code after}. */
     List<Pair<TreeNode>> unlabelled() {
         if (unlabelled == null) {
-            holder = labels.isEmpty() ? null : labels.getFirst();
-            unlabelled = changesSince(holder == null ? null : treeOf(holder));
-            if (!unlabelled.isEmpty()) {
-                findRollback(unlabelled);
-            }
+            unlabelled = changesSince(shown == null ? null : treeOf(shown));
         }
         return unlabelled;
-    }
-
-    /** Searches for an older label that explains the changes. It compares only the labels that pass a test of a few paths. */
-    private void findRollback(List<Pair<TreeNode>> changes) {
-        BiPredicate<@Nullable TreeNode, @Nullable TreeNode> matches = changes.stream()
-                .allMatch(pair -> haveSameFile(pair.before(), pair.after()))
-                        ? LiveDataset::areSame
-                        : LiveDataset::haveSameFile;
-        List<Pair<TreeNode>> tested = changes.stream().filter(pair -> !matches.test(pair.before(), pair.after()))
-                .limit(TESTED_PATHS).toList();
-        int compared = 0;
-        for (SnapshotInfo label : labels.stream().skip(1).limit(MAX_TESTED_LABELS).toList()) {
-            work.accept(0);
-            TreeNode tree = treeOf(label);
-            if (tested.stream().allMatch(pair -> matches.test(tree.resolve(pair.path().bytes()), pair.after()))) {
-                List<Pair<TreeNode>> rest = changesSince(tree);
-                if (rest.stream().allMatch(pair -> matches.test(pair.before(), pair.after()))) {
-                    holder = label;
-                    unlabelled = rest;
-                    return;
-                } else if (++compared == MAX_COMPARED_LABELS) {
-                    return;
-                }
-            }
-        }
     }
 
     private List<Pair<TreeNode>> changesSince(@Nullable TreeNode label) {

@@ -12,8 +12,8 @@ import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.PatchBatch;
 import io.nokv.fsmeta.api.PatchEdit;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.exec.change.ChangeSet;
+import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.QuotaCheck;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
@@ -24,6 +24,7 @@ import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.merge.Pair;
 import io.nokv.fsmeta.merge.PathComparison;
 import io.nokv.fsmeta.merge.TreePath;
+import io.nokv.fsmeta.record.history.SnapshotRecord;
 import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
@@ -34,6 +35,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,12 +51,12 @@ import org.jspecify.annotations.Nullable;
  * next attempt finds that write in the log, and fails with CONDITION_FAILED if it was in the directory.
  *
  * <p>The base of a patch with a {@link Lineage} is its first parent. Each attempt lets a {@link VersionWriter} restore that tree first, so a concurrent
- * change of the directory only causes another attempt.
+ * change of the directory only causes another attempt. A {@link BranchWriter} does that for a branch, without committing it.
  *
  * <p>The patch of a job has no base. Its commit depends only on the directories that its {@link JobWriter} uses.
  */
 public record PatchPublisher(TxnRunner runner, Ports ports, Mounts mounts, Transactions transactions,
-        CommitLabels labels, TreeMerges merges) {
+        CommitLabels labels, BranchWriter branches) {
     private static final int OPTIMISTIC_ATTEMPTS = 3;
     /** Repeating a patch with more batches may cost more than reading the tree. */
     private static final int MAX_OPTIMISTIC_BATCHES = 8;
@@ -73,6 +75,11 @@ public record PatchPublisher(TxnRunner runner, Ports ports, Mounts mounts, Trans
                     + Lineage.MAX_PARENTS + " distinct parents, and no base version");
         }
         runner.awaitDurable();
+        if (lineage != null && lineage.isBranch()) {
+            long version = keepingParent(mount, patch, () -> publishBranch(mount, patch, lineage, progress));
+            runner.awaitReplicated();
+            return version;
+        }
         int[] attempts = {0};
         Attempts.Done<Long> done;
         try (TreeWork work = new TreeWork(ports, progress)) {
@@ -99,29 +106,51 @@ public record PatchPublisher(TxnRunner runner, Ports ports, Mounts mounts, Trans
             return action.get();
         }
         TreeMerges.requireLive(now, patch.directory(), "the target of the patch", "");
-        SnapshotInfo parent = parents(labels.ofDataset(now, patch.directory()), lineage).getFirst();
-        try (History.Retention _ = runner.history().retain(parent.readVersion(), "push")) {
-            return merges.keepingBlobs(new TreeNode.Reader(mounts.reads(runner.viewAt(parent.readVersion()), mount))
-                    .inode(parent.rootInode()), false, action);
+        return branches.keeping(VersionParents.of(now, patch.directory(), lineage).named().subList(0, 1), action);
+    }
+
+    private long publishBranch(String mount, Patch patch, Lineage lineage, LongConsumer progress) {
+        NamespaceReads now = mounts.reads(runner.latest(), mount);
+        PatchBatch head = requireHead(now, patch);
+        if (head.commitVersion() != 0) {
+            return head.commitVersion();
+        }
+        TreeMerges.requireLive(now, patch.directory(), "the target of the patch", "");
+        labels.check(now, patch.directory(), patch.label());
+        try (TreeWork work = new TreeWork(ports, progress)) {
+            return branches.write(mount, patch.directory(), VersionParents.of(now, patch.directory(), lineage), work,
+                    (changes, version) -> {
+                        applyEdits(new PatchWriter(changes, mount, patch.directory(), version, work::report)::apply,
+                                changes.on(mount).reads, patch, head);
+                        QuotaCheck.requireNetGrowthFits(changes.on(mount), 0);
+                    }, new BranchWriter.Holder() {
+                        @Override
+                        public long findEarlier(NamespaceReads reads) {
+                            return requireHead(reads, patch).commitVersion();
+                        }
+
+                        @Override
+                        public SnapshotRecord claim(MountChanges m, long version) {
+                            PatchTable.markPublished(m, patch, head.batches(), version);
+                            return labels.claim(m, patch.directory(), patch.label());
+                        }
+                    });
         }
     }
 
-    private static List<SnapshotInfo> parents(List<SnapshotInfo> labels, Lineage lineage) {
-        return lineage.parents().stream().map(version -> labels.stream()
-                .filter(one -> one.readVersion() == version && (!version.equals(lineage.parents().getFirst())
-                        || one.rootInode() == lineage.parentDirectory()))
-                .findFirst().orElseThrow(() -> new NamespaceException(Reason.SNAPSHOT_NOT_FOUND, "the parent " + version
-                        + " is no fixed snapshot of the dataset, or was retired; choose another parent")))
-                .toList();
+    private static PatchBatch requireHead(NamespaceReads reads, Patch patch) {
+        PatchBatch head = PatchTable.read(reads, patch.directory(), patch.id(), 0);
+        if (head.equals(PatchBatch.NONE) || head.attempt() != patch.attempt()) {
+            throw PatchTable.gone(patch);
+        }
+        return head;
     }
 
     /** Returns the version at which an earlier call has published the patch, or 0. */
     private long attempt(ChangeSet changes, String mount, Patch patch, int attempt, TreeWork work) {
         NamespaceReads now = mounts.reads(runner.viewAt(changes.txn.version()), mount);
-        PatchBatch head = PatchTable.read(now, patch.directory(), patch.id(), 0);
-        if (head.equals(PatchBatch.NONE) || head.attempt() != patch.attempt()) {
-            throw PatchTable.gone(patch);
-        } else if (head.commitVersion() != 0) {
+        PatchBatch head = requireHead(now, patch);
+        if (head.commitVersion() != 0) {
             return head.commitVersion();
         }
         TreeMerges.requireLive(now, patch.directory(), "the target of the patch", "");
@@ -150,11 +179,20 @@ public record PatchPublisher(TxnRunner runner, Ports ports, Mounts mounts, Trans
                 labels.add(changes.on(mount), patch.directory(), patch.label());
             }
         } else {
-            writeVersion(changes, now, patch, lineage, head, work);
-            labels.addVersion(changes, mount, patch.directory(), patch.label(), lineage.parents());
+            VersionParents parents = VersionParents.of(now, patch.directory(), lineage);
+            writeVersion(changes, now, patch, parents, lineage.force(), head, work);
+            if (patch.hasLabel()) {
+                labels.addVersion(changes, mount, patch.directory(), patch.label(), parents.published());
+            } else if (parents.named().size() != 1 || parents.named().getFirst().isTrial() || !head.edits().isEmpty()
+                    || head.batches() != 1) {
+                throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                        "a patch without a label can only show one published version, and takes no edits");
+            } else {
+                labels.show(changes.on(mount), parents.named().getFirst());
+            }
         }
         QuotaCheck.requireNetGrowthFits(changes.on(mount), 0);
-        PatchTable.markPublished(changes.on(mount), patch, head.batches());
+        PatchTable.markPublished(changes.on(mount), patch, head.batches(), 0);
         changes.limitMemory(List.of());
         changes.requireNotTooLarge();
         if (allChanges.isPresent()) {
@@ -169,18 +207,25 @@ public record PatchPublisher(TxnRunner runner, Ports ports, Mounts mounts, Trans
         return 0;
     }
 
-    private void writeVersion(ChangeSet changes, NamespaceReads now, Patch patch, Lineage lineage, PatchBatch head,
-            TreeWork work) {
+    private void writeVersion(ChangeSet changes, NamespaceReads now, Patch patch, VersionParents named, boolean force,
+            PatchBatch head, TreeWork work) {
         try (LiveDataset live = new LiveDataset(runner,
                 new TreeNode.Reader(CachingView.around(now)).inode(patch.directory()),
                 labels.ofDataset(now, patch.directory()), work)) {
-            List<TreeNode> parents = parents(live.labels, lineage).stream().map(live::treeOf).toList();
+            // A patch that publishes or shows a finished version stands for the author of that version.
+            List<Long> earlier = patch.hasLabel()
+                    ? named.published()
+                    : named.named().stream().flatMap(VersionParents::parentsOf).toList();
+            List<TreeNode> parents = Stream
+                    .concat(named.named().stream(),
+                            live.labels.stream().filter(one -> earlier.contains(one.readVersion())))
+                    .distinct().map(live::treeOf).toList();
             VersionWriter version = new VersionWriter(changes, runner, live, work);
             version.switchTo(parents.isEmpty() ? null : parents.getFirst());
             applyEdits(new PatchWriter(changes, now.mountName, patch.directory(), version, work::report)::apply, now,
                     patch,
                     head);
-            version.finish(parents, lineage.force());
+            version.finish(parents, force);
         } finally {
             work.close();
         }

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.Lineage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Patch;
@@ -62,6 +63,10 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
         if (patch.isJob() || edits.stream().anyMatch(edit -> edit.kind().isOfJob())) {
             runner.require(FormatFeature.JOB_PATCHES);
         }
+        Lineage lineage = patch.lineage();
+        if (lineage != null && (lineage.isBranch() || !patch.hasLabel())) {
+            runner.require(FormatFeature.BRANCH_VERSIONS);
+        }
         byte[] row = PatchRecord.encodeEdits(edits);
         List<BlobId> blobs = edits.stream().flatMap(edit -> edit.content().extents().stream()).map(Extent::blob)
                 .distinct().toList();
@@ -86,7 +91,7 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
             } else {
                 staged = head.staged();
             }
-            PatchRecord next = new PatchRecord(patch.directory(), patch.attempt(), batch + 1, plus(staged, edits));
+            PatchRecord next = new PatchRecord(patch.directory(), patch.attempt(), batch + 1, plus(staged, edits), 0);
             requireRoom(m, patch.id(), next, discarded);
             uploads.renew(m.txn, m.mount, blobs, Patch.LIFETIME_MILLIS);
             m.txn.addsData();
@@ -243,7 +248,7 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
             return PatchBatch.NONE;
         }
         return new PatchBatch(head.attempt(), head.batches(),
-                head.isPublished() ? reads.view.versionOf(key(reads, 0, id)) : 0,
+                head.isPublished() && head.branch() == 0 ? reads.view.versionOf(key(reads, 0, id)) : head.branch(),
                 batch == SUPERSEDED ? List.of() : Objects.requireNonNullElse(edits(reads, id, batch), List.of()));
     }
 
@@ -254,11 +259,12 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
         return row == null ? null : NamespaceReads.decoded(key, row, PatchRecord::decodeEdits);
     }
 
-    /** Replaces the rows of a patch by the record of its publication. */
-    static void markPublished(MountChanges m, Patch patch, int batches) {
+    /** Replaces the rows of a patch by the record of its publication. {@code branch} is 0 if the version is that of the commit. */
+    static void markPublished(MountChanges m, Patch patch, int batches, long branch) {
         deleteBatches(m, CallContext.current().actorId(), patch.id(), batches);
         m.txn.putExpiring(key(m.reads, 0, patch.id()),
-                new PatchRecord(patch.directory(), patch.attempt(), 0, Usage.NONE).encode(), Patch.LIFETIME_MILLIS);
+                new PatchRecord(patch.directory(), patch.attempt(), 0, Usage.NONE, branch).encode(),
+                Patch.LIFETIME_MILLIS);
     }
 
     static NamespaceException gone(Patch patch) {

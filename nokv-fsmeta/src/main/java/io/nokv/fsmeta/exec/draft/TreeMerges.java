@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.QuotaCheck;
 import io.nokv.fsmeta.exec.content.Horizons;
@@ -259,7 +260,7 @@ public final class TreeMerges {
             }
             if (row.parent() != 0 && (label != null || versions != null)) {
                 try (LiveDataset live = new LiveDataset(runner, target, labels.ofDataset(now, draft.origin()), work)) {
-                    if (live.isTracked() && (versions == null || !live.isAt(row.parent()))) {
+                    if (SnapshotInfo.areTracked(live.labels) && (versions == null || !live.isAt(row.parent()))) {
                         if (changes == null) {
                             return new MergeResult(false, reviewed, 0, 0, List.of());
                         }
@@ -272,7 +273,7 @@ public final class TreeMerges {
                             written.label(labels, changes, Objects.requireNonNull(label));
                         }
                         return new MergeResult(true, reviewed, 0, count, List.of());
-                    } else if (live.isTracked() && versions != null) {
+                    } else if (SnapshotInfo.areTracked(live.labels) && versions != null) {
                         versions.accept(new UnlabelledVersion(draft, row.parent(), false,
                                 VersionWriter.describeLoss(live, live.unlabelled().stream()
                                         .filter(one -> !LiveDataset.areSame(one.after(),

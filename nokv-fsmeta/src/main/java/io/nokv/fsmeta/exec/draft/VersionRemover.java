@@ -126,8 +126,8 @@ final class VersionRemover implements EntryRemover {
         }
     }
 
-    /** Ends the sparing, because the author has asked for each further removal. */
-    void beginEdits() {
+    /** Lets further removals drop attached objects, because the author has requested them, or because they are not committed. */
+    void endSparing() {
         spares = false;
     }
 
@@ -138,7 +138,7 @@ final class VersionRemover implements EntryRemover {
 
     /** Removes the spared directories that no edit has adopted. */
     void removeSpared() {
-        beginEdits();
+        endSparing();
         for (long directory : spared) {
             if (isInDataset(directory)) {
                 Entry entry = reads.entryOf(directory);

@@ -86,7 +86,7 @@ final class VersionWriter {
                     planEdits(tops, changed, live.top.entry().parent(), work),
                     changed, work).run(changed.renames());
         }
-        remover.beginEdits();
+        remover.endSparing();
     }
 
     /**
@@ -103,7 +103,7 @@ final class VersionWriter {
         count = writer.count();
     }
 
-    private EntryWriter entryWriter() {
+    EntryWriter entryWriter() {
         return new EntryWriter(changes, mount, work::report, remover,
                 inode -> inode == live.top.inode() || editedInPlace.contains(inode));
     }
@@ -193,9 +193,9 @@ final class VersionWriter {
                 .toList();
         if (!detached.isEmpty()) {
             throw new NamespaceException(Reason.CONDITION_FAILED,
-                    "the new version would remove directories of another branch, with their grants, quotas or other"
+                    "the new version would remove directories that its parents lack, with their grants, quotas or other"
                             + " attached objects: " + sample(detached)
-                            + "; attach those to the dataset itself, merge that branch, or force a push to drop them");
+                            + "; attach those to the dataset itself, merge the version that has them, or force a push to drop them");
         }
     }
 

@@ -4,7 +4,7 @@ import io.nokv.fsmeta.record.inode.DirectoryState;
 import java.util.List;
 
 /** The inode numbers that one transaction takes from {@link InodeNumbers}. Not thread-safe. */
-public sealed interface InodeAllocation permits LocalAllocation, ClaimedAllocation {
+public sealed interface InodeAllocation permits LocalAllocation, ClaimedAllocation, OverlayAllocation {
     /** The number of files that a transaction is about to create in a directory whose state it sees as {@code seen}. */
     record Expected(long directory, DirectoryState seen, int files) {}
 

@@ -59,7 +59,9 @@ public record OwnedRows(NamespaceReads reads, Consumer<Owned> found) {
             // The entries and their contents.
             case INODE, DIRECTORY, LINK_NAME, XATTR, CONTENT, EXTENT, CLOSED_VERSIONS -> () -> {};
             // Parts of the objects above.
-            case TABLE_DATA, INDEX_ENTRY, INDEX_BUILD, COLUMN_INDEX, SNAPSHOT_TOTALS, RECORDED_PATH -> () -> {};
+            case TABLE_DATA, INDEX_ENTRY, INDEX_BUILD, COLUMN_INDEX, SNAPSHOT_TOTALS, RECORDED_PATH, OVERLAY,
+                    RETIRED_LABEL ->
+                () -> {};
             // Counters and references that follow from the entries.
             case FENCE, GRANT, USAGE, USAGE_COUNTER, COUNTER_LIST, TOTALS, ANCHOR, BLOB, BLOB_OWNER, DROP, HORIZON,
                     PINNED_BLOB, RELEASED_BLOB ->
@@ -113,7 +115,7 @@ public record OwnedRows(NamespaceReads reads, Consumer<Owned> found) {
 
     /** Lists the fixed snapshots first, because jobs rely on their labels. */
     private void snapshots() {
-        SettingsRows.snapshots(reads.view, reads.mount).entrySet().stream()
+        SettingsRows.snapshots(reads.view, reads.mount).entrySet().stream().filter(row -> !row.getValue().isTrial())
                 .sorted(Comparator.comparing(row -> row.getValue().fixed() == null)).forEach(row -> {
                     SnapshotInfo.Fixed fixed = row.getValue().fixed();
                     boolean isDetached = !OwnedInventory.isAtOrBelow(reads, row.getKey().root(), Namespace.ROOT_INODE);

@@ -102,9 +102,14 @@ public abstract sealed class DirectoryCache permits ExclusiveDirectoryCache, Sha
 
     final boolean isCurrent(long mount, long directory, Entry cached, long version) {
         CommitLog log = runner.commitLog();
-        return cached.from() <= version && (version <= cached.readAt()
+        return cached.from() <= version && !isOfBranch(version) && (version <= cached.readAt()
                 || (log.lastChange(Topic.ofPathComponent(mount, directory)) <= cached.readAt()
                         && !isKnownRemoved(log, mount, directory, cached.readAt())));
+    }
+
+    /** Returns whether a version has another tree than its neighbors, so that it shares no entry with them. */
+    final boolean isOfBranch(long version) {
+        return runner.hasOverlay(version);
     }
 
     /** Notes that {@code txn} removes an empty directory. */
@@ -185,7 +190,7 @@ public abstract sealed class DirectoryCache permits ExclusiveDirectoryCache, Sha
      * @param isValid whether the lookup has reached it from the root of the mount without entering the trash; otherwise it is only a hint
      */
     void offer(long mount, Found found, long version, boolean isValid) {
-        if (found.version() == 0) {
+        if (found.version() == 0 || isOfBranch(version)) {
             return;
         }
         if (isValid) {
@@ -293,7 +298,7 @@ public abstract sealed class DirectoryCache permits ExclusiveDirectoryCache, Sha
     /** Reads and caches the permissions of a directory. Returns null if it does not exist. */
     private @Nullable Access readAccess(NamespaceReads reads, long directory) {
         long version = reads.view.version();
-        boolean isCommitted = !isChangedBy(reads, directory);
+        boolean isCommitted = !isChangedBy(reads, directory) && !isOfBranch(version);
         NamespaceReads.FoundInode found = reads.inode(directory);
         if (found == null) {
             return null;

@@ -59,7 +59,7 @@ public final class SharedDirectoryCache extends DirectoryCache {
 
     @Override
     void offerPlace(NamespaceReads reads, long directory, EntryKey place, long rowVersion) {
-        if (rowVersion != 0 && !isChangedBy(reads, directory)) {
+        if (rowVersion != 0 && !isChangedBy(reads, directory) && !isOfBranch(reads.view.version())) {
             places.put(new Key(reads.mount, directory),
                     new Place(place, new NameTable.Entry(directory, rowVersion, reads.view.version())));
         }

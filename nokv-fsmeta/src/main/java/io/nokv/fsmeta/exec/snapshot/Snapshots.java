@@ -35,12 +35,15 @@ import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.watch.FeedEvent;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,6 +105,7 @@ public final class Snapshots {
                         NamespaceReads.decoded(rows.key(), rows.value(), SnapshotRecord::decode)));
             }
         }
+        found.removeIf(SnapshotInfo::isTrial);
         found.sort(Comparator.comparingLong(SnapshotInfo::readVersion));
         return found;
     }
@@ -200,7 +204,7 @@ public final class Snapshots {
         }
     }
 
-    /** Claims the label of a new fixed snapshot, and returns the row to store. */
+    /** Claims the label of a new fixed snapshot, and returns the row to store. In a tracked dataset, its parent is the shown version. */
     public SnapshotRecord claimFixed(Txn txn, NamespaceReads reads, long root, String label, String message,
             String author) {
         if (reads.rootOf(root) != Namespace.ROOT_INODE) {
@@ -211,8 +215,32 @@ public final class Snapshots {
         txn.addsData();
         Actor actor = CallContext.current().actor();
         String user = actor == null ? "" : Principals.name(actor.principal());
-        return new SnapshotRecord(label, expiry.startMillis(txn), CallContext.current().actorId(), 0, false, false,
+        SnapshotRecord record = new SnapshotRecord(label, expiry.startMillis(txn), CallContext.current().actorId(), 0,
+                false, false,
                 new SnapshotInfo.Fixed(EntryPath.of(reads.pathOf(root)), message, user.isEmpty() ? author : user));
+        List<SnapshotInfo> others = ofDataset(reads, root, false);
+        return !SnapshotInfo.areTracked(others)
+                ? record
+                : record.withParents(
+                        Stream.ofNullable(SnapshotInfo.shown(others)).map(SnapshotInfo::readVersion).toList());
+    }
+
+    /** Returns the row of a {@linkplain SnapshotRecord#isTrial trial}. The key identifies its merge. */
+    public SnapshotRecord newTrial(Txn txn, NamespaceReads reads, long root, String key, long ttlMillis) {
+        long now = expiry.startMillis(txn);
+        txn.addsData();
+        Topic.EXPIRING_SNAPSHOTS.announce(txn, reads.mount);
+        return new SnapshotRecord(key, now, CallContext.current().actorId(), now + ttlMillis, false, false,
+                new SnapshotInfo.Fixed(EntryPath.of(reads.pathOf(root)), "", ""));
+    }
+
+    /** Returns the fixed snapshots of a dataset, the newest first. They include those of earlier directories at its path. */
+    public static List<SnapshotInfo> ofDataset(NamespaceReads reads, long directory, boolean withTrials) {
+        byte[] path = reads.pathOf(directory);
+        return listWithTrials(reads.view, reads.mount, reads.mountName).stream()
+                .filter(one -> one.fixed() != null && (withTrials || !one.isTrial())
+                        && (one.rootInode() == directory || Arrays.equals(one.fixed().path().bytes(), path)))
+                .sorted(Comparator.comparingLong(SnapshotInfo::readVersion).reversed()).toList();
     }
 
     /** Retires a snapshot, also of a retired mount. A fixed one needs {@code force}. */
@@ -227,19 +255,35 @@ public final class Snapshots {
             txn.releasesHistory();
             NamespaceReads reads = mounts.reads(txn, name);
             SnapshotRecord record = require(reads, root, version);
-            if (record.fixed() != null) {
+            if (record.fixed() != null && !record.isTrial()) {
                 if (!force) {
                     throw new NamespaceException(Reason.NOT_PERMITTED, "snapshot '" + record.label()
                             + "' is fixed, and jobs may rely on its label; to retire it anyway, use the option force");
                 }
                 Topic.FIXED_SNAPSHOTS.announce(txn, reads.mount);
+                if (runner.isActive(FormatFeature.BRANCH_VERSIONS)) {
+                    RetiredLabels.add(txn, reads.mount, record.fixed().path(), record.label());
+                    // A trial may have the files of the label.
+                    listWithTrials(txn, reads.mount, name).stream()
+                            .filter(one -> one.isTrial() && Objects.requireNonNull(one.fixed()).path()
+                                    .equals(Objects.requireNonNull(record.fixed()).path()))
+                            .forEach(trial -> delete(txn, reads, trial));
+                }
             }
-            txn.delete(keyOf(reads, root, version));
-            if (!record.keepsHistory()) {
-                SnapshotTotals.delete(txn, new RowKey.Snapshot(reads.mount, root, version));
-            }
+            delete(txn, reads, info(name, root, version, record));
             return info(name, root, version, record);
         }).value();
+    }
+
+    /** Deletes the rows of a snapshot. */
+    public void delete(Txn txn, NamespaceReads reads, SnapshotInfo snapshot) {
+        txn.delete(keyOf(reads, snapshot.rootInode(), snapshot.readVersion()));
+        if (!snapshot.keepsHistory()) {
+            SnapshotTotals.delete(txn, new RowKey.Snapshot(reads.mount, snapshot.rootInode(), snapshot.readVersion()));
+        }
+        if (runner.hasOverlay(snapshot.readVersion())) {
+            Topic.OVERLAYS.announce(txn, reads.mount);
+        }
     }
 
     /** Returns the key of a snapshot's row, which {@code CommitLabels} may not have moved yet. */
@@ -287,7 +331,7 @@ public final class Snapshots {
     private long retireExpired(Mounts.Registered mount) {
         long wait = BackgroundRounds.NEVER;
         View view = runner.latest();
-        for (SnapshotInfo snapshot : list(view, mount.mount(), mount.name())) {
+        for (SnapshotInfo snapshot : listWithTrials(view, mount.mount(), mount.name())) {
             if (snapshot.expiresAtMillis() == 0) {
                 continue;
             }
@@ -332,6 +376,12 @@ public final class Snapshots {
     }
 
     static List<SnapshotInfo> list(View view, long mount, String name) {
+        List<SnapshotInfo> snapshots = listWithTrials(view, mount, name);
+        snapshots.removeIf(SnapshotInfo::isTrial);
+        return snapshots;
+    }
+
+    public static List<SnapshotInfo> listWithTrials(View view, long mount, String name) {
         List<SnapshotInfo> snapshots = new ArrayList<>();
         SettingsRows.snapshots(view, mount)
                 .forEach((at, record) -> snapshots.add(info(name, at.root(), at.version(), record)));

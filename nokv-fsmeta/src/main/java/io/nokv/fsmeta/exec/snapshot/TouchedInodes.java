@@ -12,6 +12,7 @@ import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.inode.DentryRecord;
 import io.nokv.fsmeta.txn.CommitLog;
 import io.nokv.fsmeta.txn.LogFilter;
 import io.nokv.fsmeta.txn.TxnRunner;
@@ -65,6 +66,8 @@ public final class TouchedInodes {
             if (!touched.readLog(runner, small > 0) && !touched.compareTrees(small) && !touched.readRows(runner)) {
                 touched.compareTrees(Long.MAX_VALUE);
             }
+            touched.addOverlaid(runner, before);
+            touched.addOverlaid(runner, after);
             touched.addMovedTrees();
             // Where nobody holds them, what was found is right only if both versions can still be read.
             before.requireReadable();
@@ -160,6 +163,20 @@ public final class TouchedInodes {
             addNamed(dentries);
             return keys != null;
         }
+    }
+
+    /** Adds the inodes that a branch has changed. No commit has reported them. */
+    private void addOverlaid(TxnRunner runner, TreeSide side) {
+        runner.forEachOverlaid(side.version(), (key, value) -> {
+            switch (RowKey.parse(key)) {
+                case RowKey.Inode i -> add(i.inode());
+                case RowKey.Xattr x -> add(x.inode());
+                case RowKey.Directory d -> add(d.directory());
+                case RowKey.LinkName l -> add(l.inode());
+                case RowKey.Dentry d when value != null -> add(DentryRecord.decode(value, d.parent()).inode());
+                default -> progress.accept(0);
+            }
+        });
     }
 
     /** Leaves {@code dentries} empty. */

@@ -59,6 +59,8 @@ public enum Topic {
     DROPPED_TABLES(44, true),
     /** A new or ended lease on a version. A new one is also announced of mount 0. */
     VERSION_LEASES(47, true),
+    /** The end of a snapshot whose version has an overlay. */
+    OVERLAYS(38, true),
     /** A new draft. */
     DRAFTS(37, true),
     /** The versions of a mount whose blobs are kept. */

@@ -16,6 +16,9 @@ public final class TopicCache<T> {
     /** The last value that was read at a historical version, so that repeated reads of a snapshot hit, too. */
     private volatile @Nullable Entry<T> historical;
 
+    /** The last value that was read at a version with an overlay. It holds at no other version. */
+    private volatile @Nullable Entry<T> ofBranch;
+
     public TopicCache(TxnRunner runner, long topic) {
         this.runner = runner;
         this.topic = topic;
@@ -23,6 +26,10 @@ public final class TopicCache<T> {
 
     /** Returns the value at {@code version}, or null if it is not cached. */
     public @Nullable T at(long version) {
+        if (runner.hasOverlay(version)) {
+            Entry<T> entry = ofBranch;
+            return entry != null && entry.readAt == version ? entry.value : null;
+        }
         T value = at(newest.get(), version);
         return value != null ? value : at(historical, version);
     }
@@ -53,6 +60,10 @@ public final class TopicCache<T> {
     /** Caches a value that holds from version {@code from} to {@code readAt}. */
     public void put(T value, long from, long readAt) {
         Entry<T> entry = new Entry<>(value, from, readAt);
+        if (runner.hasOverlay(readAt)) {
+            ofBranch = entry;
+            return;
+        }
         Entry<T> before = newest.getAndUpdate(old -> old == null || old.readAt <= readAt ? entry : old);
         if (before != null && before.readAt > readAt) {
             historical = entry;

@@ -81,7 +81,8 @@ public final class SubtreeTotals {
      */
     public @Nullable LongFunction<DirectoryTotals> read(NamespaceReads reads, long directory,
             @Nullable PendingDeltas own, Runnable tick) {
-        if (!Inodes.mayBeDirectory(directory) || (own == null && reads.view instanceof Txn txn && !txn.isReadOnly())) {
+        if (!Inodes.mayBeDirectory(directory) || runner.hasOverlay(reads.view.version())
+                || (own == null && reads.view instanceof Txn txn && !txn.isReadOnly())) {
             return null;
         }
         TotalsView totals = committed(state(reads.mount, reads.mountName), reads.view, directory, tick);

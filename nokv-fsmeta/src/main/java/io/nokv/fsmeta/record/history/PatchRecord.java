@@ -17,23 +17,27 @@ import java.util.List;
  *
  * @param batches 0 once the patch is published. The version of the row is then that of the commit
  * @param staged the entries that the batches create
+ * @param branch the version of a published branch, which precedes the commit, or 0
  */
-public record PatchRecord(long directory, long attempt, int batches, Usage staged) {
+public record PatchRecord(long directory, long attempt, int batches, Usage staged, long branch) {
+    private static final int WITH_BRANCH = 2;
     public boolean isPublished() {
         return batches == 0;
     }
 
     public byte[] encode() {
-        return ValueHeader.write(RowKind.PATCH).varint(directory).u64(attempt).varint(batches).varint(staged.bytes())
-                .varint(staged.inodes()).toBytes();
+        ByteWriter out = ValueHeader.write(RowKind.PATCH, branch == 0 ? ValueHeader.VERSION : WITH_BRANCH)
+                .varint(directory)
+                .u64(attempt).varint(batches).varint(staged.bytes()).varint(staged.inodes());
+        return (branch == 0 ? out : out.varint(branch)).toBytes();
     }
 
     public static PatchRecord decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = ValueHeader.read(in, RowKind.PATCH);
         PatchRecord head = new PatchRecord(in.varint(), in.u64(), in.varint(Integer.MAX_VALUE),
-                new Usage(in.varint(), in.varint()));
-        ValueHeader.end(in, version);
+                new Usage(in.varint(), in.varint()), version >= WITH_BRANCH ? in.varint() : 0);
+        ValueHeader.end(in, version, WITH_BRANCH);
         return head;
     }
 

@@ -44,6 +44,8 @@ public record SnapshotRecord(String label, long createdAtMillis, long owner, lon
     private static final int FIXED = 6;
     /** The version of a fixed snapshot that appends its parents. */
     private static final int WITH_PARENTS = 7;
+    /** The version of a fixed snapshot that appends when it was shown. A byte before its parents says whether it has any. */
+    private static final int WITH_SHOWN = 8;
     /** The version in the key of a snapshot whose real version is that of the commit which wrote the row. */
     public static final long OWN_COMMIT = 0;
 
@@ -85,23 +87,41 @@ public record SnapshotRecord(String label, long createdAtMillis, long owner, lon
     public SnapshotRecord withParents(List<Long> parents) {
         SnapshotInfo.Fixed old = Objects.requireNonNull(fixed);
         return new SnapshotRecord(label, createdAtMillis, owner, expiresAtMillis, hasLegacyRights, keepsHistory,
-                new SnapshotInfo.Fixed(old.path(), old.message(), old.author(), parents), true, true);
+                new SnapshotInfo.Fixed(old.path(), old.message(), old.author(), parents, old.shownAt()), true, true);
+    }
+
+    /** Returns a fixed snapshot with another {@link SnapshotInfo.Fixed#shownAt}. */
+    public SnapshotRecord withShownAt(long version) {
+        SnapshotInfo.Fixed old = Objects.requireNonNull(fixed);
+        return new SnapshotRecord(label, createdAtMillis, owner, expiresAtMillis, hasLegacyRights, keepsHistory,
+                new SnapshotInfo.Fixed(old.path(), old.message(), old.author(), old.parents(), version), storesParents,
+                true);
+    }
+
+    /** Returns whether this is the result of a merge that is not published. It holds its version like a fixed snapshot, but expires, and no list has it. */
+    public boolean isTrial() {
+        return fixed != null && expiresAtMillis != 0;
     }
 
     public byte[] encode() {
         if (fixed != null) {
-            ByteWriter out = ValueHeader.write(RowKind.SNAPSHOT, storesParents ? WITH_PARENTS : FIXED)
+            boolean hasShownAt = fixed.shownAt() != SnapshotInfo.Fixed.AT_CREATION;
+            ByteWriter out = ValueHeader
+                    .write(RowKind.SNAPSHOT, hasShownAt ? WITH_SHOWN : storesParents ? WITH_PARENTS : FIXED)
                     .varint(createdAtMillis)
-                    .bytes(label.getBytes(StandardCharsets.UTF_8)).u64(owner).varint(0).u8(0)
+                    .bytes(label.getBytes(StandardCharsets.UTF_8)).u64(owner).varint(expiresAtMillis).u8(0)
                     .bytes(fixed.path().bytes())
                     .bytes(fixed.message().getBytes(StandardCharsets.UTF_8))
                     .bytes(fixed.author().getBytes(StandardCharsets.UTF_8));
+            if (hasShownAt) {
+                out.u8(storesParents ? 1 : 0);
+            }
             if (storesParents) {
                 List<Long> parents = Objects.requireNonNull(fixed.parents());
                 out.varint(parents.size());
                 parents.forEach(out::varint);
             }
-            return out.toBytes();
+            return (hasShownAt ? out.u64(fixed.shownAt()) : out).toBytes();
         }
         if (expiresAtMillis != 0 || hasLegacyRights || !keepsHistory) {
             int version = hasLegacyRights ? LEGACY_RIGHTS : EXPIRING;
@@ -131,10 +151,13 @@ public record SnapshotRecord(String label, long createdAtMillis, long owner, lon
         if ((flags & TREE_FLAG) != 0) {
             record = record.withOnlyItsTree();
         }
-        if (version >= WITH_PARENTS) {
+        if (version == WITH_PARENTS || (version >= WITH_SHOWN && in.u8() != 0)) {
             record = record.withParents(Stream.generate(in::varint).limit(in.varint(in.remaining())).toList());
         }
-        ValueHeader.end(in, version, WITH_PARENTS);
+        if (version >= WITH_SHOWN) {
+            record = record.withShownAt(in.u64());
+        }
+        ValueHeader.end(in, version, WITH_SHOWN);
         return record;
     }
 

@@ -1,4 +1,4 @@
-package io.nokv.server.versioning;
+package io.nokv.fsmeta.merge;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,29 +12,29 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The search for the files that one tree has moved since the base. It uses the strongest evidence first, and each new path only once. */
-final class Moves {
+public final class Moves {
     /** The new paths by the old ones. */
-    final Map<String, String> found = new TreeMap<>();
+    public final Map<String, String> found = new TreeMap<>();
     private final Map<String, Item> gone;
     private final Map<String, Item> arrived;
 
     /** Takes over the files and symlinks that have left their paths, and those that are new at theirs. */
-    Moves(Map<String, Item> gone, Map<String, Item> arrived) {
+    public Moves(Map<String, Item> gone, Map<String, Item> arrived) {
         this.gone = gone;
         this.arrived = arrived;
     }
 
-    Moves byIdentity() {
+    public Moves byIdentity() {
         return match((_, item) -> item.identity() == 0 ? null : List.of(item.type(), item.identity()), false);
     }
 
     /** Matches by local identity, and then by content. Empty files and symlinks with different names are rarely related. */
-    Moves byEvidence() {
+    public Moves byEvidence() {
         return byEvidence(_ -> false);
     }
 
-    /** @param isCommon selects the digests that several files had, and that therefore link only files of the same name */
-    Moves byEvidence(Predicate<@Nullable Digest> isCommon) {
+    /** Matches by evidence. The digests that {@code isCommon} selects link only files of the same name, because several files had them. */
+    public Moves byEvidence(Predicate<@Nullable Digest> isCommon) {
         return byIdentity()
                 .match((path, item) -> item.lacksDigest()
                         ? null
@@ -43,7 +43,7 @@ final class Moves {
     }
 
     /** Matches the rest by a target or a name that only one entry on each side has. That is a guess, so it may lead only to a conflict. */
-    Moves byGuess(Predicate<@Nullable Digest> isCommon) {
+    public Moves byGuess(Predicate<@Nullable Digest> isCommon) {
         return match((_, item) -> !item.isFile() ? item.target() : isCommon.test(item.digest()) ? null : item.digest(),
                 true)
                 .match((path, item) -> List.of(item.type(), RelativePaths.name(path)), true);

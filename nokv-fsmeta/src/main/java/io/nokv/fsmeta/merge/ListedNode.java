@@ -1,11 +1,9 @@
-package io.nokv.server.versioning;
+package io.nokv.fsmeta.merge;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
-import io.nokv.fsmeta.merge.MergeNode;
-import io.nokv.fsmeta.merge.Pair;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -15,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An entry of a listing, as the rules of a merge see it. */
-final class ListedNode implements MergeNode<ListedNode> {
+public final class ListedNode implements MergeNode<ListedNode> {
     final String path;
     final Item item;
     private final NavigableMap<String, Item> tree;

@@ -1,15 +1,13 @@
-package io.nokv.server.versioning;
+package io.nokv.fsmeta.merge;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.MergeConflict;
 import io.nokv.fsmeta.api.MergeOptions.Winner;
-import io.nokv.fsmeta.merge.MergePlan;
-import io.nokv.fsmeta.merge.Pair;
-import io.nokv.fsmeta.merge.TreePath;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -20,20 +18,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The result of {@link MergePlan} for three listings. A pull merges a version into a folder, and a merge one version into another. */
-final class ListingMerge {
+public final class ListingMerge {
     /** The start of the paths that stand for lost entries of the base. No real entry has such a name. */
-    static final String UNKNOWN_PATH = FolderState.PREFIX + ".";
+    public static final String UNKNOWN_PATH = ".nokv-push-state.";
 
     /** The paths at which the target gets the state of the source. */
-    final Set<String> taken = new HashSet<>();
+    public final Set<String> taken = new HashSet<>();
     /** The conflicts, which are empty if there is a winner. */
-    final SortedSet<String> conflicts = new TreeSet<>();
+    public final SortedSet<String> conflicts = new TreeSet<>();
 
     /** The places to which the sides have moved the conflicting entries, as a text for each such conflict. */
-    final Map<String, String> moves = new HashMap<>();
+    public final Map<String, String> moves = new HashMap<>();
+    /** The messages for the user about the effects of a winner. */
+    public final List<String> notices = new ArrayList<>();
+    public final List<String> warnings = new ArrayList<>();
 
     /** @param differing the paths at which the source and the target differ */
-    ListingMerge(PullSides sides, Winner winner, NavigableSet<String> differing, Transfers.Listener listener) {
+    public ListingMerge(ListingSides sides, Winner winner, NavigableSet<String> differing) {
         MergePlan<ListedNode> plan = new MergePlan<>(sides, ListedNode.top(sides.target()), winner, _ -> {})
                 .compute(new Pair<>(TreePath.TOP, null, ListedNode.top(sides.base), ListedNode.top(sides.source())));
         plan.edits.forEach(edit -> taken.addAll(RelativePaths.atOrBelow(differing, text(edit.pair().path().bytes()))));
@@ -56,14 +57,13 @@ final class ListingMerge {
                     && !sides.source().containsKey(inTarget) && !taken.contains(RelativePaths.parent(inTarget))) {
                 if (inSource.isEmpty() && !sides.isProvenMove(path, inTarget)) {
                     taken.remove(inTarget);
-                    listener.warn(WarningCode.MERGE_RESULT,
-                            "keeping " + inTarget + ", which has the bytes of the removed "
-                                    + path + "; delete it if it is that file");
+                    warnings.add("keeping " + inTarget + ", which has the bytes of the removed "
+                            + path + "; delete it if it is that file");
                 } else {
-                    listener.notice("removing " + inTarget + ", to which the other side has moved " + path);
+                    notices.add("removing " + inTarget + ", to which the other side has moved " + path);
                 }
             } else {
-                conflict.duplicateWarning().ifPresent(warning -> listener.warn(WarningCode.MERGE_RESULT, warning));
+                conflict.duplicateWarning().ifPresent(warnings::add);
             }
         }
     }

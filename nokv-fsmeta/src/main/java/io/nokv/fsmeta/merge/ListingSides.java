@@ -1,12 +1,7 @@
-package io.nokv.server.versioning;
+package io.nokv.fsmeta.merge;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.nokv.fsmeta.merge.MergeSides;
-import io.nokv.fsmeta.merge.MoveTrace;
-import io.nokv.fsmeta.merge.Pair;
-import io.nokv.fsmeta.merge.Pairing;
-import io.nokv.fsmeta.merge.TreePath;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The moves and replacements of a pulled version, which is the source of a merge, and of a folder, which is its target. */
-final class PullSides implements MergeSides<ListedNode> {
+/** The moves and replacements of two listings. In a pull, the source is the stored version, and the target is the local folder. */
+public final class ListingSides implements MergeSides<ListedNode> {
     /** The differences of one side from the base. */
     private final class Side {
         final NavigableMap<String, Item> tree;
@@ -34,7 +29,7 @@ final class PullSides implements MergeSides<ListedNode> {
             this.tree = tree;
             this.changed = RelativePaths.differing(base, tree);
             this.moves = new Moves(filesOnlyIn(base, tree), filesOnlyIn(tree, base))
-                    .byEvidence(PullSides.this::isCommon);
+                    .byEvidence(ListingSides.this::isCommon);
             changed.addAll(changed.stream().map(RelativePaths::parent).distinct()
                     .flatMap(path -> RelativePaths.withAncestors(path).stream()).toList());
         }
@@ -59,14 +54,15 @@ final class PullSides implements MergeSides<ListedNode> {
         }
     }
 
-    final NavigableMap<String, Item> base;
+    public final NavigableMap<String, Item> base;
     private final Side stored;
     private final Side local;
     private final Predicate<String> isReplacedInStore;
     /** The digests that several files of the base have. Null until it is needed. */
     private @Nullable Set<Digest> common;
 
-    PullSides(NavigableMap<String, Item> base, NavigableMap<String, Item> version, NavigableMap<String, Item> folder,
+    public ListingSides(NavigableMap<String, Item> base, NavigableMap<String, Item> version,
+            NavigableMap<String, Item> folder,
             Predicate<String> isReplacedInStore) {
         this.base = base;
         this.stored = new Side(version);
@@ -86,7 +82,7 @@ final class PullSides implements MergeSides<ListedNode> {
     }
 
     /** Returns whether a file of the target is certainly a moved file of the base, and not a new one with the same bytes. */
-    boolean isProvenMove(String old, String path) {
+    public boolean isProvenMove(String old, String path) {
         Item was = base.get(old);
         Item is = local.tree.get(path);
         return was != null && is != null && ((was.identity() != 0 && was.identity() == is.identity())
@@ -94,30 +90,30 @@ final class PullSides implements MergeSides<ListedNode> {
     }
 
     /** Returns the paths of the source's moved files by their paths in the base. */
-    Map<String, String> movesInSource() {
+    public Map<String, String> movesInSource() {
         return stored.moves.found;
     }
 
     /** Returns whether both sides have a file of the base at the same path, or both have removed it. */
-    boolean agreeOnPathOf(String old) {
+    public boolean agreeOnPathOf(String old) {
         return Objects.equals(stored.pathOf(old), local.pathOf(old));
     }
 
     /** Returns the path that an entry of the base has in the target. */
-    String pathInTarget(String old) {
+    public String pathInTarget(String old) {
         return local.moves.found.getOrDefault(old, old);
     }
 
-    NavigableMap<String, Item> source() {
+    public NavigableMap<String, Item> source() {
         return stored.tree;
     }
 
-    NavigableMap<String, Item> target() {
+    public NavigableMap<String, Item> target() {
         return local.tree;
     }
 
     /** Returns the new local paths of the moved files that the version has also moved, changed or removed. */
-    Set<String> contestedMoves() {
+    public Set<String> contestedMoves() {
         return local.moves.found.entrySet().stream().filter(move -> stored.changed.contains(move.getKey()))
                 .map(Map.Entry::getValue).collect(Collectors.toSet());
     }

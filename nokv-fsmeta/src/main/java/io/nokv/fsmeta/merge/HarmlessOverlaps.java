@@ -1,4 +1,4 @@
-package io.nokv.server.versioning;
+package io.nokv.fsmeta.merge;
 
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -8,12 +8,12 @@ import java.util.TreeMap;
  * The changes of two versions that overlap at a path, but that Git merges without a conflict. Git versions no directories,
  * and merges the executable bit separately from the bytes.
  */
-record HarmlessOverlaps(NavigableMap<String, Item> base, NavigableMap<String, Item> ours,
+public record HarmlessOverlaps(NavigableMap<String, Item> base, NavigableMap<String, Item> ours,
         NavigableMap<String, Item> theirs) {
     /** Changes the two sides so that their merge has Git's result at these paths. */
-    void remove() {
+    public void remove() {
         NavigableSet<String> differing = RelativePaths.differing(ours, theirs);
-        PullSides sides = null;
+        ListingSides sides = null;
         for (String path : differing) {
             combineExecutableBits(path);
             if (Item.isDirectory(ours.get(path)) == Item.isDirectory(theirs.get(path))) {
@@ -32,7 +32,7 @@ record HarmlessOverlaps(NavigableMap<String, Item> base, NavigableMap<String, It
             NavigableSet<String> changed = RelativePaths.differing(old, RelativePaths.below(keeper, path));
             if (!changed.isEmpty()) {
                 sides = sides == null
-                        ? new PullSides(base, new TreeMap<>(theirs), new TreeMap<>(ours), _ -> false)
+                        ? new ListingSides(base, new TreeMap<>(theirs), new TreeMap<>(ours), _ -> false)
                         : sides;
                 if (changed.stream().allMatch(sides::agreeOnPathOf)) {
                     // The other side's removal of the directory includes these removals.

@@ -1,4 +1,4 @@
-package io.nokv.server.versioning;
+package io.nokv.fsmeta.merge;
 
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -13,39 +13,39 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Operations on paths such as {@code a/b}. The top of a tree is the empty path. In sorted order, a directory precedes its entries. */
-final class RelativePaths {
+public final class RelativePaths {
     private static final char AFTER_SLASH = '/' + 1;
     private static final Pattern RESERVED = Pattern.compile("\\.nokv(-displaced|-push-.*|-[0-9a-f]{8})?|\\.s3-uploads");
 
     private RelativePaths() {}
 
     /** Returns whether NoKV uses a name for its own directories. */
-    static boolean isReserved(String name) {
+    public static boolean isReserved(String name) {
         return name.startsWith(".") && RESERVED.matcher(name).matches();
     }
 
-    static String child(String directory, String name) {
+    public static String child(String directory, String name) {
         return directory.isEmpty() ? name : directory + "/" + name;
     }
 
-    static String parent(String path) {
+    public static String parent(String path) {
         return path.substring(0, Math.max(0, path.lastIndexOf('/')));
     }
 
-    static String name(String path) {
+    public static String name(String path) {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
-    static boolean hasName(String path, String name) {
+    public static boolean hasName(String path, String name) {
         return path.endsWith(name) && name(path).equals(name);
     }
 
     /** Returns the directories above a path, the nearest first, without the top. */
-    static List<String> ancestors(String path) {
+    public static List<String> ancestors(String path) {
         return withAncestors(parent(path));
     }
 
-    static List<String> withAncestors(String path) {
+    public static List<String> withAncestors(String path) {
         List<String> paths = new ArrayList<>();
         for (String at = path; !at.isEmpty(); at = parent(at)) {
             paths.add(at);
@@ -54,7 +54,7 @@ final class RelativePaths {
     }
 
     /** Returns a view of the entries below a directory. */
-    static NavigableMap<String, Item> below(NavigableMap<String, Item> items, String directory) {
+    public static NavigableMap<String, Item> below(NavigableMap<String, Item> items, String directory) {
         return directory.isEmpty() ? items : items.subMap(directory + '/', true, directory + AFTER_SLASH, false);
     }
 
@@ -62,14 +62,14 @@ final class RelativePaths {
         return directory.isEmpty() ? paths : paths.subSet(directory + '/', true, directory + AFTER_SLASH, false);
     }
 
-    static List<String> atOrBelow(NavigableSet<String> paths, String top) {
+    public static List<String> atOrBelow(NavigableSet<String> paths, String top) {
         List<String> found = new ArrayList<>(paths.contains(top) ? List.of(top) : List.of());
         found.addAll(below(paths, top));
         return found;
     }
 
     /** Returns the names directly in a directory, without visiting the paths below them. */
-    static Stream<String> names(NavigableSet<String> paths, String directory) {
+    public static Stream<String> names(NavigableSet<String> paths, String directory) {
         NavigableSet<String> below = below(paths, directory);
         int start = child(directory, "").length();
         Stream.Builder<String> names = Stream.builder();
@@ -83,18 +83,18 @@ final class RelativePaths {
         return names.build();
     }
 
-    static void removeTree(NavigableMap<String, Item> items, String top) {
+    public static void removeTree(NavigableMap<String, Item> items, String top) {
         items.remove(top);
         below(items, top).clear();
     }
 
     /** The receiver of the items that two trees have at one path. */
-    interface Visitor {
+    public interface Visitor {
         void visit(String path, @Nullable Item first, @Nullable Item second);
     }
 
     /** Visits each path of two trees in order. */
-    static void join(SortedMap<String, Item> a, SortedMap<String, Item> b, Visitor visitor) {
+    public static void join(SortedMap<String, Item> a, SortedMap<String, Item> b, Visitor visitor) {
         Iterator<Map.Entry<String, Item>> rest = b.entrySet().iterator();
         Map.Entry<String, Item> next = rest.hasNext() ? rest.next() : null;
         for (Map.Entry<String, Item> entry : a.entrySet()) {
@@ -116,7 +116,7 @@ final class RelativePaths {
     }
 
     /** Returns the paths at which two trees are not known to be equal. */
-    static NavigableSet<String> differing(SortedMap<String, Item> a, SortedMap<String, Item> b) {
+    public static NavigableSet<String> differing(SortedMap<String, Item> a, SortedMap<String, Item> b) {
         NavigableSet<String> paths = new TreeSet<>();
         join(a, b, (path, first, second) -> {
             if (!Item.areSame(first, second)) {

@@ -1,4 +1,4 @@
-package io.nokv.server.versioning;
+package io.nokv.fsmeta.merge;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -15,36 +15,34 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A SHA-256. Four numbers take less than half the memory of its text. */
-record Digest(long a, long b, long c, long d) {
+public record Digest(long a, long b, long c, long d) {
     private static final Pattern CHECKSUM = Pattern.compile(Content.SHA256_PREFIX + "[0-9a-f]{64}");
     private static final int BUFFER_BYTES = 256 << 10;
-    /** Creating a digest takes longer than hashing a short text. */
-    private static final ThreadLocal<MessageDigest> OF_TEXTS = ThreadLocal.withInitial(Digest::sha256);
 
-    static Digest of(byte[] bytes) {
+    public static Digest of(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         return new Digest(in.getLong(), in.getLong(), in.getLong(), in.getLong());
     }
 
-    static Digest ofBytes(byte[] bytes, int length) {
+    public static Digest ofBytes(byte[] bytes, int length) {
         MessageDigest sha = sha256();
         sha.update(bytes, 0, length);
         return of(sha.digest());
     }
 
-    static Digest ofText(String text) {
-        return of(OF_TEXTS.get().digest(text.getBytes(UTF_8)));
+    public static Digest ofText(String text) {
+        return of(sha256().digest(text.getBytes(UTF_8)));
     }
 
     /** Returns the digest in a file's checksum, or null for another kind of checksum. */
-    static @Nullable Digest ofChecksum(String checksum) {
+    public static @Nullable Digest ofChecksum(String checksum) {
         return CHECKSUM.matcher(checksum).matches()
                 ? of(HexFormat.of().parseHex(checksum, Content.SHA256_PREFIX.length(), checksum.length()))
                 : null;
     }
 
     /** Copies a stream and returns its digest, or null if it does not have {@code size} bytes. */
-    static @Nullable Digest copy(InputStream in, long size, OutputStream out, LongConsumer progress)
+    public static @Nullable Digest copy(InputStream in, long size, OutputStream out, LongConsumer progress)
             throws IOException {
         MessageDigest sha = sha256();
         byte[] buffer = new byte[Math.clamp(size, 1, BUFFER_BYTES)];
@@ -58,19 +56,19 @@ record Digest(long a, long b, long c, long d) {
         return total == size ? of(sha.digest()) : null;
     }
 
-    String checksum() {
+    public String checksum() {
         return Content.SHA256_PREFIX + hex();
     }
 
-    String hex() {
+    public String hex() {
         return firstHalf() + HexFormat.of().toHexDigits(c) + HexFormat.of().toHexDigits(d);
     }
 
-    String firstHalf() {
+    public String firstHalf() {
         return HexFormat.of().toHexDigits(a) + HexFormat.of().toHexDigits(b);
     }
 
-    static MessageDigest sha256() {
+    public static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
