@@ -157,6 +157,7 @@ record GuardedDrafts(LocalNamespace all, Rights rights, CallGuard guard) impleme
 
     @Override
     public VersionMerge.Result mergeVersions(String mount, VersionMerge merge, LongConsumer progress) {
+        rights.requireRead(mount);
         guard.requireSeen(mount, merge.directory(), 0);
         Stream.of(merge.base(), merge.ours(), merge.theirs())
                 .forEach(side -> guard.requireComparable(mount, side.directory(), side.version()));

@@ -188,6 +188,7 @@ class BranchVersionsTest {
         assertEquals(Set.of(ofBranch), fixture.expire());
         assertEquals(inherited, fixture.read(inode("/ds/kept", child), child).extents().getFirst().blob());
         long clone = fs.namespace().cloneSubtree(MOUNT, ds, child, ROOT, FileName.of("copy"), _ -> {});
+        assertNotEquals(0, overlayRows());
         retire("exp2");
         assertEquals(Set.of(), fixture.expire());
         assertEquals(inherited, fixture.read(fs.namespace().lookup(MOUNT, clone, FileName.of("kept"), 0).inode())
@@ -198,7 +199,6 @@ class BranchVersionsTest {
         assertEquals(Reason.VERSION_TOO_OLD, refusal(() -> inode("/ds/a", child)));
         assertEquals(List.of("exp", "exp2"),
                 drafts.retiredLabels(MOUNT, EntryPath.of("/ds"), List.of("v1", "exp", "exp2", "never")));
-        assertNotEquals(0, overlayRows());
         new OverlaySweeper(fs.runner,
                 new Attempts(fs.runner, fs.ports, ExecutorOptions.DEFAULT, new ExecutorCounters()))
                 .sweep(new Mounts.Registered(MOUNT, 1));

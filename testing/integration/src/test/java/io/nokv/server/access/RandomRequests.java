@@ -76,7 +76,7 @@ final class RandomRequests {
             entry("SnapshotSubtreeRequest.ttl_ms", a -> a.oneIn(2) ? 0 : Session.MAX_TTL_MILLIS),
             entry("LockInfo.owner", Arguments::small), entry("LockInfo.start", _ -> 0),
             entry("LockInfo.end", a -> a.oneIn(10) ? -1 : FileLock.TO_THE_END), entry("token", _ -> 0),
-            entry("file", _ -> 0), entry("pages", _ -> ""), entry("window_events", _ -> 0),
+            entry("FindRetiredLabelsRequest.labels", Arguments::label), entry("MergeVersionsRequest.part", a -> a.oneIn(4) ? a.label() : ""), entry("file", _ -> 0), entry("pages", _ -> ""), entry("window_events", _ -> 0),
             entry("database_id", a -> a.oneIn(10) ? 1 : 0), entry("id", _ -> 1),
             entry("messages", _ -> 1_000),
             entry("retention_ms", _ -> 0), entry("max_bytes", _ -> 0), entry("after_id", _ -> 0),
