@@ -45,8 +45,8 @@ class Version:
         # The pointer that names this version, with its fields.
         self._pointer: pathlib.Path | None = None
         self._fields: dict[str, str] = {}
-        # The labels of the unpublished merges from which this version descends.
-        self._merges: set[str] = set()
+        # The `_pointer_keys` of the versions from which this object was published. The server knows neither a lost number nor an unpublished merge.
+        self._ancestors: set[str] = set()
         # The error of a server that was unavailable. The listing and the bytes must then be on this machine.
         self._outage: NokvError | None = None
         # The labels are those of a directory above the dataset if it is only a part of the snapshot.
@@ -364,12 +364,16 @@ class Version:
         # A merge that is computed again has the same files under another number.
         return base is not None and (base.state.is_partial or base.state.version not in self._numbers) and received != self._listed()
 
+    def _pointer_keys(self) -> set[str]:
+        """Returns the texts by which pointers name this version: a number, or 0 and the label of a merge."""
+        return {*map(str, self._numbers), f"0 {self._pointed_label}"}
+
     def _require_replaceable(self, pointer: _PathLike) -> None:
         """Fails if a pointer has moved to a version whose changes a child of this one would lack."""
         if not os.path.exists(pointer):
             return
         fields = _pointers.read(pathlib.Path(pointer), "label", "version")
-        if fields["version"] in map(str, self._numbers) or (fields["version"] == "0" and fields["label"] == self._pointed_label):
+        if (f"0 {fields['label']}" if fields["version"] == "0" else fields["version"]) in self._pointer_keys() | self._ancestors:
             return
         labels = _names.labels(self.client, self._top)
         named = next((str(one.version) for one in labels if fields["version"] == "0" and one.label == fields["label"]), fields["version"])
@@ -377,7 +381,7 @@ class Version:
         pending = list(self.snapshot.parents or ())
         while pending:
             number = pending.pop()
-            if str(number) == named or (named == "0" and fields["label"] in self._merges):
+            if str(number) == named:
                 return
             pending += parents.pop(number, ())
         raise ConditionFailed("CONDITION_FAILED", f"{os.fspath(pointer)} names {fields['label']}, which is not {self.label} or an ancestor of it; "
@@ -436,7 +440,7 @@ class Version:
             raise NotFound("SNAPSHOT_NOT_FOUND", f"the label {label} was retired right after its publication")
         child = Version(self.client, snapshot, self.dataset, self._file, self._blob_options)
         child._pointer = self._pointer if pointer is None else pathlib.Path(os.path.abspath(pointer))
-        child._merges = self._merges | ({self.label} if self.snapshot.is_trial else set())
+        child._ancestors = self._ancestors | self._pointer_keys()
         if pointer is not None:
             child._write_pointer(pointer, _folders.digest(tree))
         return child
