@@ -111,6 +111,10 @@ public abstract class ExtensibleSqlLine extends SqlLine {
         }
     }
 
+    protected final PrintStream standardOutput() {
+        return getOutputStream();
+    }
+
     /** Returns whether {@code stream} is the error stream. */
     protected final boolean isErrorStream(PrintStream stream) {
         return stream.equals(getErrorStream());

@@ -5,7 +5,11 @@ import io.nokv.jdbc.SessionStatus;
 import io.nokv.sqlline.Script.Command;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
@@ -220,11 +224,57 @@ final class NokvSqlLine extends ExtensibleSqlLine {
 
     /** Executes one statement or shell command, without the checks of an {@link InteractiveSession}. */
     void executeUnguarded(String command, DispatchCallback callback) {
-        if (command.startsWith("\\")) {
+        if (CopyCommand.matches(command) && currentConnection() != null) {
+            copy(command, callback);
+        } else if (command.startsWith("\\")) {
             error("unsupported psql command: " + command + "; use psql, or enter !help for the commands of this shell");
             callback.setToFailure();
         } else {
             executeDirectly(command, callback);
+        }
+    }
+
+    private void reportChange(long rows) {
+        transaction.changed(rows);
+        super.info(
+                (running == null || running.command.script().isEmpty() ? "" : "line " + running.command.line() + ": ")
+                        + rows
+                        + (rows == 1 ? " row affected" : " rows affected"));
+    }
+
+    private void copy(String command, DispatchCallback callback) {
+        callback.setToFailure();
+        try {
+            CopyCommand copy = CopyCommand.parse(command);
+            long rows = copy.run(currentConnection(), new OutputStream() {
+                @Override
+                public void write(int b) {
+                    write(new byte[]{(byte) b}, 0, 1);
+                }
+
+                /** Escapes the data for a terminal. Each call has whole rows. */
+                @Override
+                public void write(byte[] data, int offset, int length) {
+                    if (outputIsTerminal) {
+                        output(new String(data, offset, length, StandardCharsets.UTF_8), false, standardOutput());
+                    } else {
+                        standardOutput().write(data, offset, length);
+                    }
+                }
+            });
+            standardOutput().flush();
+            if (!forScripts) {
+                info("COPY " + rows);
+            } else if (copy.isFrom()) {
+                reportChange(rows);
+            }
+            callback.setToSuccess();
+        } catch (SQLException e) {
+            error(e);
+        } catch (NoSuchFileException e) {
+            error("cannot copy: " + e.getFile() + " does not exist");
+        } catch (IOException | InvalidPathException | ScriptException e) {
+            error("cannot copy: " + e.getMessage());
         }
     }
 
@@ -406,9 +456,7 @@ final class NokvSqlLine extends ExtensibleSqlLine {
                     transaction.changed(1);
                     return;
                 }
-                transaction.changed(rows);
-                super.info((running.command.script().isEmpty() ? "" : "line " + running.command.line() + ": ") + rows
-                        + (rows == 1 ? " row affected" : " rows affected"));
+                reportChange(rows);
             } catch (SQLException e) {
                 handleException(e);
             }

@@ -363,4 +363,26 @@ class ShellTest {
         assertEquals("nokv> ", MountPrompt.prompt("jdbc:nokv:mem:x"));
         assertEquals("nokv (not connected)> ", MountPrompt.prompt(null));
     }
+
+    @Test
+    void copyWritesAndReadsLocalFiles(@TempDir Path directory) throws IOException {
+        String file = "'" + directory + "/it''s to me.csv'";
+        Path script = Files.writeString(directory.resolve("script.sql"),
+                """
+                        CREATE TEMP TABLE "from" (id int, note text, data bytea);
+                        \\copy (SELECT 1, 'x) to y', '\\x00ff'::bytea UNION ALL SELECT 2, '', NULL FROM (VALUES (0)) AS one) TO %1$s WITH (FORMAT csv)
+                        \\COPY "from" (id, note, data) from %1$s csv;
+                        \\copy (SELECT * FROM "from" ORDER BY id) to stdout
+                        \\copy missing TO %1$s
+                        """
+                        .formatted(file));
+        assertEquals(Shell.FAILED, shell(List.of(), script, "", Map.of()));
+        assertEquals("1\tx) to y\t\\\\x00ff\n2\t\t\\N\n", output(), errors());
+        assertTrue(errors().contains("line 3: 2 rows affected") && errors().contains("missing"), errors());
+        assertEquals(2, Files.readAllLines(directory.resolve("it's to me.csv")).size());
+        for (String wrong : List.of("files", "files FROM stdin", "files FROM PROGRAM 'ls'",
+                "files FROM '" + directory + "/absent'")) {
+            assertEquals(Shell.FAILED, shell(List.of("\\copy " + wrong), null, "", Map.of()), wrong);
+        }
+    }
 }

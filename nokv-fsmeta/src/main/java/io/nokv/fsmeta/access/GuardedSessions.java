@@ -1,20 +1,32 @@
 package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.AdvisoryLockSource;
+import io.nokv.fsmeta.api.AdvisoryLocks;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.DirectoryLease;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.LockResult;
 import io.nokv.fsmeta.api.Session;
+import io.nokv.fsmeta.api.SessionLock;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The sessions and locks of a {@link GuardedNamespace}. */
 interface GuardedSessions extends GuardedCalls {
     @Override
     default AdvisoryLockSource rowLocks() {
-        return (mount, session) -> {
-            rights().requireRead(mount);
-            return all().rowLocks().advisoryLocks(mount, session);
+        return new AdvisoryLockSource() {
+            @Override
+            public AdvisoryLocks advisoryLocks(String mount, long session) {
+                rights().requireRead(mount);
+                return all().rowLocks().advisoryLocks(mount, session);
+            }
+
+            /** Needs no right, because only a session knows its own number. */
+            @Override
+            public SessionLock.State locksOf(long session, @Nullable List<SessionLock> contended) {
+                return all().rowLocks().locksOf(session, contended);
+            }
         };
     }
 

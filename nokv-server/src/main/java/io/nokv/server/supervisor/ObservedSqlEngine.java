@@ -5,6 +5,7 @@ import io.nokv.base.port.Clock;
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.SessionLock;
 import io.nokv.fsmeta.grpc.Admission;
 import io.nokv.server.access.UserQuotas;
 import io.nokv.server.console.Statements;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The same engine, which keeps users within their quotas and tells an observer of statements that end. Thread-safe. */
 final class ObservedSqlEngine implements SqlEngine {
@@ -277,6 +279,11 @@ final class ObservedSqlEngine implements SqlEngine {
         @Override
         public void attach(ClientSession client) {
             executor.attach(client);
+        }
+
+        @Override
+        public SessionLock.State locks(@Nullable List<SessionLock> contended) {
+            return executor.locks(contended);
         }
 
         @Override

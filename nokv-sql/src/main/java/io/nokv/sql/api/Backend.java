@@ -1,10 +1,9 @@
 package io.nokv.sql.api;
 
 import java.net.InetSocketAddress;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A connection over PostgreSQL's protocol, as the session functions and {@code pg_stat_activity} see it. Thread-safe unless noted. */
+/** A connection over PostgreSQL's protocol, as the session functions  see it. Thread-safe. */
 public interface Backend extends ClientSession {
     /**
      * The state of a connection at one moment.
@@ -18,13 +17,8 @@ public interface Backend extends ClientSession {
             long connectedMillis,
             String state, String query, long queryMillis) {}
 
-    /** Returns the number that the client received in BackendKeyData. */
-    int processId();
-
     InetSocketAddress serverAddress();
 
     long serverStartMillis();
 
-    /** Returns the connections of all users to the same server, including this one. */
-    List<Backend> all();
 }

@@ -1,10 +1,12 @@
 package io.nokv.sql.api;
 
 import io.nokv.base.port.Entropy;
+import io.nokv.fsmeta.api.SessionLock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * A server counts its ids up from a random 61-bit number, so an id names one session among all nodes and restarts without coordination. Gateways have
  * random node ids of their own, which leave no room for a number per session.
+ *
+ * <p>
+ * A process id has only 31 bits: the node's id, and a counter. The ids of gateways are folded into 13 bits, so two sessions can rarely have the same one.
  */
 public final class SessionRegistry {
     /** All ids are at least this large, which tells them from process ids. */
@@ -22,12 +27,16 @@ public final class SessionRegistry {
     /** Limits the size of a node's response, as {@code track_activity_query_size} does in PostgreSQL. */
     private static final int MAX_QUERY_CHARACTERS = 1024;
 
+    private static final int COUNTER_BITS = 17;
+    private static final int NODE_SLOTS = 1 << 13;
+
     public enum Signal {
         CANCEL, TERMINATE
     }
 
-    /** A session at one moment. It has a process id only if its client uses PostgreSQL's protocol. */
-    public record Row(long id, long node, @Nullable Integer processId, Backend.Activity activity) {}
+    /** A session at one moment. A JDBC session on a node of release 0.9.0 has no process id. */
+    public record Row(long id, long node, boolean isJdbc, @Nullable Integer processId, Backend.Activity activity,
+            SessionLock.State locks) {}
 
     /** The sessions of a cluster, without those of the nodes that have not responded. */
     public record Listing(List<Row> rows, List<Long> silentNodes) {}
@@ -37,7 +46,7 @@ public final class SessionRegistry {
 
     /** The other nodes of a cluster. A principal limits a request to the sessions of that principal, and null allows all. */
     public interface Peers {
-        Listing list(@Nullable String principal);
+        Listing list(@Nullable String principal, @Nullable List<SessionLock> contended);
 
         Delivery signal(long id, Signal signal, @Nullable String principal);
     }
@@ -51,12 +60,32 @@ public final class SessionRegistry {
     private final Map<ClientSession, Long> ids = new ConcurrentHashMap<>();
     /** Zero before the first session. Guarded by this. */
     private long lastId;
+    /** The counter of process ids, or -1 before the first. Guarded by this. */
+    private int lastCounter = -1;
+    private final Set<Integer> processIds = ConcurrentHashMap.newKeySet();
 
     /** @param peers null outside a cluster */
     public SessionRegistry(LongSupplier node, Entropy entropy, @Nullable Peers peers) {
         this.node = node;
         this.entropy = entropy;
         this.peers = peers;
+    }
+
+    /** Reserves a process id until {@link #releaseProcessId}. The limits of the ports keep the connections far below the range of the counter. */
+    public synchronized int newProcessId() {
+        long id = node.getAsLong();
+        int slot = id > 0 && id < NODE_SLOTS ? (int) id : NODE_SLOTS + Math.floorMod(id, NODE_SLOTS);
+        for (int tried = 0; tried < 1 << COUNTER_BITS; tried++) {
+            lastCounter = (lastCounter < 0 ? (int) entropy.nextLong() : lastCounter + 1) & ((1 << COUNTER_BITS) - 1);
+            if (processIds.add((slot << COUNTER_BITS) | lastCounter)) {
+                return (slot << COUNTER_BITS) | lastCounter;
+            }
+        }
+        throw new SqlFailure("53300", "TOO_MANY_CONNECTIONS", "the server has no free process id", null);
+    }
+
+    public void releaseProcessId(int processId) {
+        processIds.remove(processId);
     }
 
     public synchronized void add(ClientSession session) {
@@ -73,13 +102,22 @@ public final class SessionRegistry {
         return ids.get(session);
     }
 
-    /** Lists the sessions of this server, ordered by id. A principal limits the list to the sessions of that principal. */
-    public List<Row> listLocal(@Nullable String principal) {
+    /**
+     * Lists the sessions of this server, ordered by id.
+     *
+     * @param principal limits the list to the sessions of that principal
+     * @param contended see {@link ClientSession#locks}
+     */
+    public List<Row> listLocal(@Nullable String principal, @Nullable List<SessionLock> contended) {
         List<Row> rows = new ArrayList<>();
         ids.forEach((session, id) -> {
             if (isVisible(session, principal)) {
-                rows.add(new Row(id, node.getAsLong(), session instanceof Backend backend ? backend.processId() : null,
-                        truncate(session.activity())));
+                SessionLock.State locks = session.locks(contended);
+                Backend.Activity activity = truncate(session.activity());
+                // The wait of a cancelled statement stays recorded for a moment.
+                boolean isCurrent = activity.state().equals("active") && locks.waitMillis() >= activity.queryMillis();
+                rows.add(new Row(id, node.getAsLong(), !(session instanceof Backend), session.processId(), activity,
+                        isCurrent ? locks : new SessionLock.State(null, 0, locks.held())));
             }
         });
         rows.sort(Comparator.comparingLong(Row::id));
@@ -87,9 +125,9 @@ public final class SessionRegistry {
     }
 
     /** Lists the sessions of all nodes, ordered by node and id. */
-    public Listing list(@Nullable String principal) {
-        Listing remote = peers == null ? new Listing(List.of(), List.of()) : peers.list(principal);
-        List<Row> rows = new ArrayList<>(listLocal(principal));
+    public Listing list(@Nullable String principal, @Nullable List<SessionLock> contended) {
+        Listing remote = peers == null ? new Listing(List.of(), List.of()) : peers.list(principal, contended);
+        List<Row> rows = new ArrayList<>(listLocal(principal, contended));
         rows.addAll(remote.rows());
         rows.sort(Comparator.comparingLong(Row::node));
         return new Listing(rows, remote.silentNodes());
@@ -112,7 +150,7 @@ public final class SessionRegistry {
         return isLocal || peers == null ? new Delivery(isLocal, List.of()) : peers.signal(id, signal, principal);
     }
 
-    public static void send(ClientSession session, Signal signal) {
+    private static void send(ClientSession session, Signal signal) {
         switch (signal) {
             case CANCEL -> session.cancel();
             case TERMINATE -> session.terminate();

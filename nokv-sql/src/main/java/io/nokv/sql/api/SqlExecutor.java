@@ -1,8 +1,10 @@
 package io.nokv.sql.api;
 
 import io.nokv.base.spill.TemporarySpace;
+import io.nokv.fsmeta.api.SessionLock;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The planner and executor of one session. It runs queries, changes and definitions, and holds their uncommitted writes. The session's state machine
@@ -17,6 +19,9 @@ public interface SqlExecutor extends AutoCloseable {
 
     /** Gives functions such as {@code pg_backend_pid} access to the client's connection. */
     void attach(ClientSession client);
+
+    /** See {@link io.nokv.fsmeta.api.AdvisoryLockSource#locksOf}. Callable from any thread. */
+    SessionLock.State locks(@Nullable List<SessionLock> contended);
 
     /** Like {@link SqlSession#prepare(String, List)}, for any statement but a session command. */
     PreparedSql prepare(String sql, List<Column.Type> declared);

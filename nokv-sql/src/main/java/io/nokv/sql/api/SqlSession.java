@@ -1,9 +1,11 @@
 package io.nokv.sql.api;
 
+import io.nokv.fsmeta.api.SessionLock;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A session for callers that execute one statement at a time, as JDBC does. A statement that fails is undone, and its transaction continues. Used by
@@ -65,6 +67,9 @@ public interface SqlSession extends AutoCloseable {
 
     /** Sets the client that the session's statements see as their own. */
     void attach(ClientSession client);
+
+    /** See {@link io.nokv.fsmeta.api.AdvisoryLockSource#locksOf}. Callable from any thread. */
+    SessionLock.State locks(@Nullable List<SessionLock> contended);
 
     /** Sets the receiver of the notices of statements. It is called by the thread that executes them. */
     void sendNoticesTo(Consumer<String> receiver);

@@ -4,6 +4,8 @@ import io.nokv.base.port.Clock;
 import io.nokv.base.port.Scheduler;
 import io.nokv.sql.api.SessionRegistry;
 import io.nokv.sql.limit.SharedLimit;
+import io.nokv.sql.postgres.SessionCopyFormats;
+import io.nokv.sql.session.Session;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -72,14 +74,22 @@ final class Connections {
 
     /** False when the id is in use. */
     boolean add(ClientConnection connection, String user, @Nullable InetSocketAddress clientAddress) {
-        JdbcSession session = new JdbcSession(this, connection, user, clientAddress, clock.wallMillis());
+        JdbcSession session = new JdbcSession(this, connection, registry.newProcessId(), user, clientAddress,
+                clock.wallMillis());
         connection.session.attach(session);
-        connection.onClose = () -> registry.remove(session);
+        if (connection.session instanceof Session own) {
+            own.use(new SessionCopyFormats(own));
+        }
+        connection.onClose = () -> {
+            registry.remove(session);
+            registry.releaseProcessId(session.processId());
+        };
         registry.add(session);
         if (open.putIfAbsent(connection.id, connection) == null) {
             return true;
         }
-        registry.remove(session);
+        connection.onClose.run();
+        connection.onClose = () -> {};
         return false;
     }
 

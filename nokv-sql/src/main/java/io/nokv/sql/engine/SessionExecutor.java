@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Principals;
+import io.nokv.fsmeta.api.SessionLock;
 import io.nokv.fsmeta.api.User;
 import io.nokv.sql.api.ClientSession;
 import io.nokv.sql.api.Column;
@@ -120,6 +121,11 @@ final class SessionExecutor implements SqlExecutor {
     @Override
     public void attach(ClientSession client) {
         context.attach(client);
+    }
+
+    @Override
+    public SessionLock.State locks(@Nullable List<SessionLock> contended) {
+        return context.namespace.rowLocks().locksOf(context.lockId, contended);
     }
 
     @Override

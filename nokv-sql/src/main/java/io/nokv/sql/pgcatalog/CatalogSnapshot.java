@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.StoredView;
 import io.nokv.fsmeta.api.User;
 import io.nokv.sql.api.Backend;
+import io.nokv.sql.api.ClientSession;
 import io.nokv.sql.api.SessionRegistry;
 import io.nokv.sql.catalog.IndexDefinition;
 import io.nokv.sql.catalog.RelationShape;
@@ -61,6 +62,7 @@ final class CatalogSnapshot {
      */
     record TableGrant(@Nullable Role grantee, String letters) {}
 
+    final SessionRows sessionRows = new SessionRows(this);
     private final Execution execution;
     private final Map<SystemTable, List<Object[]>> rows = new HashMap<>();
     /** The values that this statement has assigned with set_config. */
@@ -383,10 +385,11 @@ final class CatalogSnapshot {
         return isSuperuser() ? null : execution.terms().sessions().principal();
     }
 
-    /** Returns the connections that the user may see and signal: the user's own, or all for a superuser. */
-    List<Backend> backends(String feature) {
-        Backend own = backend(feature);
-        String owner = sessionOwner();
-        return own.all().stream().filter(other -> owner == null || other.principal().equals(owner)).toList();
+    int processId() {
+        ClientSession client = execution.terms().client();
+        if (client == null) {
+            throw SqlState.NOT_SUPPORTED.failure("pg_backend_pid requires a client's connection");
+        }
+        return client.processId();
     }
 }

@@ -1,12 +1,8 @@
 package io.nokv.sql.pgcatalog;
 
 import io.nokv.fsmeta.api.User;
-import io.nokv.sql.api.Backend;
-import io.nokv.sql.api.ClientSession;
-import io.nokv.sql.api.SessionRegistry;
 import io.nokv.sql.pgcatalog.CatalogSnapshot.Role;
 import io.nokv.sql.setting.SettingRegistry;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -18,7 +14,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The tables of pg_catalog that describe the whole server: databases, roles, settings, connections and time zones. */
+/** The tables of pg_catalog that describe the whole server: databases, roles, settings and time zones. */
 final class ServerRows {
     /** PostgreSQL shows this whether a role has a password or not. */
     private static final String PASSWORD = "********";
@@ -34,8 +30,7 @@ final class ServerRows {
         tables.accept("pg_group", ServerRows::groups);
         tables.accept("pg_auth_members", ServerRows::members);
         tables.accept("pg_settings", ServerRows::settings);
-        tables.accept("pg_stat_activity", ServerRows::activity);
-        tables.accept("pg_stat_sessions", ServerRows::sessions);
+
         tables.accept("pg_timezone_names", ServerRows::timeZones);
     }
 
@@ -108,45 +103,6 @@ final class ServerRows {
                     .set("source", value == null || value.equals(initial) ? "default" : "session")
                     .set("boot_val", initial).set("reset_val", initial).set("pending_restart", false);
         });
-    }
-
-    private static void activity(CatalogSnapshot catalog, SystemRows rows) {
-        if (!(catalog.execution().terms().client() instanceof Backend)) {
-            return;
-        }
-        for (Backend backend : catalog.backends("pg_stat_activity")) {
-            Backend.Activity activity = backend.activity();
-            Role role = catalog.roles().get(activity.user());
-            addActivity(rows, activity).set("datid", catalog.databases().get(activity.mount()))
-                    .set("pid", backend.processId()).set("usesysid", role == null ? null : role.oid())
-                    .set("backend_type", "client backend");
-        }
-    }
-
-    private static void sessions(CatalogSnapshot catalog, SystemRows rows) {
-        SessionRegistry.Listing listing = catalog.sessions().list(catalog.sessionOwner());
-        for (long node : listing.silentNodes()) {
-            catalog.execution().terms().session().warn("the sessions of node " + node
-                    + " are missing, because it has not responded or runs an earlier release");
-        }
-        ClientSession client = catalog.execution().terms().client();
-        Long ownId = client == null ? null : catalog.sessions().idOf(client);
-        for (SessionRegistry.Row row : listing.rows()) {
-            addActivity(rows, row.activity()).set("session_id", row.id()).set("node", row.node())
-                    .set("protocol", row.processId() == null ? "jdbc" : "postgresql").set("pid", row.processId())
-                    .set("is_current", ownId != null && ownId == row.id());
-        }
-    }
-
-    private static SystemRows.Row addActivity(SystemRows rows, Backend.Activity activity) {
-        InetSocketAddress client = activity.client();
-        return rows.add().set("datname", activity.mount()).set("usename", activity.user())
-                .set("application_name", activity.application())
-                .set("client_addr", client == null ? null : client.getAddress().getHostAddress())
-                .set("client_port", client == null ? null : client.getPort())
-                .set("backend_start", activity.connectedMillis())
-                .set("query_start", activity.queryMillis() == 0 ? null : activity.queryMillis())
-                .set("state", activity.state()).set("query", activity.query());
     }
 
     private static void timeZones(CatalogSnapshot catalog, SystemRows rows) {

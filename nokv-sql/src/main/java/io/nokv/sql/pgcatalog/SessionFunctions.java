@@ -69,7 +69,10 @@ final class SessionFunctions {
 
     private static void connection(CatalogFunctions into) {
         CatalogFunctions unprivileged = into.declaring();
-        property(into, "pg_backend_pid", INTEGER, Backend::processId);
+        into.add("pg_backend_pid", INTEGER, List.of(), (catalog, _) -> catalog.processId());
+        into.add("pg_blocking_pids", Column.Type.INTEGER_ARRAY, List.of(INTEGER),
+                (catalog, a) -> CatalogValues.convert(Column.Type.INTEGER_ARRAY,
+                        catalog.sessionRows.blockersOf(a.number(0))));
         property(into, "pg_postmaster_start_time", TIMESTAMP, Backend::serverStartMillis);
         property(unprivileged, "inet_server_addr", TEXT,
                 backend -> backend.serverAddress().getAddress().getHostAddress());
@@ -86,19 +89,16 @@ final class SessionFunctions {
 
     /** The function returns false for a connection that the user cannot see, as for one that does not exist. */
     private static void signal(CatalogFunctions into, String name, SessionRegistry.Signal signal) {
-        CatalogFunctions.Body body = (catalog, a) -> a.number(0) >= SessionRegistry.MIN_ID
-                ? signalSession(catalog, a.number(0), signal)
-                : signalProcess(catalog.backends(name), a.number(0), signal);
+        CatalogFunctions.Body body = (catalog, a) -> {
+            Long id = a.number(0) >= SessionRegistry.MIN_ID
+                    ? (Long) a.number(0)
+                    : catalog.sessionRows.idOf(a.number(0));
+            return id != null && signalSession(catalog, id, signal);
+        };
         // A parameter without a type stays an integer, as strictly typed drivers expect.
         into.add(name, BOOLEAN, List.of(INTEGER), body);
         into.add(name, BOOLEAN, List.of(BIGINT), body);
         into.preferLastForLiteral(name);
-    }
-
-    private static boolean signalProcess(List<Backend> visible, long processId, SessionRegistry.Signal signal) {
-        List<Backend> targets = visible.stream().filter(each -> each.processId() == processId).toList();
-        targets.forEach(target -> SessionRegistry.send(target, signal));
-        return !targets.isEmpty();
     }
 
     private static boolean signalSession(CatalogSnapshot catalog, long id, SessionRegistry.Signal signal) {

@@ -36,6 +36,7 @@ public final class SystemRows {
         RelationRows.register(system);
         TypeRows.register(system);
         ServerRows.register(system);
+        SessionRows.register(system);
         BiConsumer<String, Source> standard = (name, source) -> sources
                 .put(SystemTable.get(SystemTable.INFORMATION_SCHEMA, name), source);
         InformationSchemaRows.register(standard);

@@ -1,10 +1,12 @@
 package io.nokv.sql.postgres;
 
+import io.nokv.fsmeta.api.SessionLock;
 import io.nokv.sql.api.Backend;
 import io.nokv.sql.session.Executions;
 import io.nokv.sql.session.Transaction;
 import java.net.InetSocketAddress;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A client that has logged in, as SQL functions see it. */
 record ConnectedClient(PostgresEndpoint endpoint, ClientHandler handler, PostgresSession session, int processId,
@@ -29,8 +31,8 @@ record ConnectedClient(PostgresEndpoint endpoint, ClientHandler handler, Postgre
     }
 
     @Override
-    public List<Backend> all() {
-        return endpoint.backends();
+    public SessionLock.State locks(@Nullable List<SessionLock> contended) {
+        return session.locks(contended);
     }
 
     @Override

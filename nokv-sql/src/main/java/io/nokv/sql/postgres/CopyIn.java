@@ -7,6 +7,7 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.parse.CopyStatement;
+import io.nokv.sql.session.CopyReceiver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

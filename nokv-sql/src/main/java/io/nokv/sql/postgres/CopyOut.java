@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** The writer for COPY TO STDOUT. It sends one CopyData message for each row. */
+/** The writer for COPY TO STDOUT.  */
 final class CopyOut {
     private static final boolean[] BINARY = {true};
 
@@ -41,28 +41,29 @@ final class CopyOut {
         return new CopyOut(format, columns, zone);
     }
 
-    void begin(ByteBuf out) {
-        Reply.copyBegins(out, 'H', columns.size(), format == null);
-        if (format != null && format.header()) {
-            Reply.copyLine(out, line -> format.writeHeader(line, columns));
-        }
+    boolean isBinary() {
+        return format == null;
     }
 
-    void row(ByteBuf out, Object[] row) {
-        Reply.copyLine(out, line -> {
-            if (format == null) {
-                Reply.tuple(withSignature(line), row, columns, BINARY, zone);
-            } else {
-                format.write(line, row, columns, zone);
-            }
-        });
+    boolean hasHeader() {
+        return format != null && format.header();
     }
 
-    void end(ByteBuf out) {
+    void header(ByteBuf line) {
+        format.writeHeader(line, columns);
+    }
+
+    void row(ByteBuf line, Object[] row) {
         if (format == null) {
-            Reply.copyLine(out, line -> withSignature(line).writeShort(-1));
+            Reply.tuple(withSignature(line), row, columns, BINARY, zone);
+        } else {
+            format.write(line, row, columns, zone);
         }
-        Reply.plain(out, 'c');
+    }
+
+    /** Writes the end of the binary format. */
+    void trailer(ByteBuf line) {
+        withSignature(line).writeShort(-1);
     }
 
     /** Writes the binary header into the first message, with the first row or the trailer. Clients depend on that framing. */

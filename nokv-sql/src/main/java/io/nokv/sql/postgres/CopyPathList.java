@@ -25,6 +25,7 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.NamespacePath;
 import io.nokv.sql.exec.SelectedPaths;
 import io.nokv.sql.parse.CopyStatement;
+import io.nokv.sql.session.CopyReceiver;
 import java.io.IOException;
 import java.time.ZoneId;
 import java.util.HashMap;

@@ -12,6 +12,7 @@ import io.nokv.load.input.RowSource;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.syntax.StatementParser;
+import io.nokv.sql.session.CopyReceiver;
 import java.io.IOException;
 import java.time.temporal.Temporal;
 import java.util.ArrayList;

@@ -1,21 +1,16 @@
 package io.nokv.sql.postgres;
 
 import io.nokv.sql.api.Column;
-import io.nokv.sql.api.DirectChange;
-import io.nokv.sql.api.PreparedSql;
-import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.SessionCommand;
-import io.nokv.sql.parse.syntax.StatementParser;
+import io.nokv.sql.session.CopyReceiver;
 import io.nokv.sql.session.Executions;
 import io.nokv.sql.session.Portal;
 import io.nokv.sql.session.Session;
 import io.nokv.sql.session.Transaction;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.ToLongFunction;
 
 /** The sender of the results of portals, for simple and extended queries alike. It writes their rows; the caller writes the message that ends them. */
 final class PortalRunner {
@@ -147,61 +142,27 @@ final class PortalRunner {
     // ---- COPY -------------------------------------------------------------------------------------------------
 
     private Outcome copyIn(CopyStatement statement, Portal portal) {
-        SqlCatalog catalog = session.catalog();
-        CopyReceiver rows = CopyPathList.matches(statement, catalog)
-                ? pathList(statement)
-                : tableRows(statement, catalog);
+        CopyReceiver rows = new SessionCopyFormats(session).receiver(statement);
         Reply.copyBegins(out.buffer(), 'G', rows.columns(), rows.isBinary());
         return new Copying(rows, executions.startOf(portal.statement.sql()));
-    }
-
-    private CopyReceiver pathList(CopyStatement statement) {
-        transaction.requireWritable("COPY FROM");
-        return new CopyPathList(statement, session.mount(), transaction.settings().zone(),
-                session.executor().isAdministrator(), session.executor().scratch(), this::change, notice -> {
-                    if (transaction.settings().sendsNotices()) {
-                        Reply.fields(out.buffer(), 'N', ErrorFields.notice(notice));
-                    }
-                });
-    }
-
-    private long change(DirectChange change) {
-        return transaction.insert(change, List.of(List.of()), false);
-    }
-
-    /** Prepares the INSERT of a COPY. It receives intervals as text, because the column's fields give a number its unit. */
-    private PreparedSql prepareInsert(CopyStatement statement, SqlCatalog catalog) {
-        PreparedSql insert = session.prepare(CopyIn.insert(statement, catalog));
-        return CopyFormat.isBinary(statement.options()) || !insert.parameters().contains(Column.Type.INTERVAL)
-                ? insert
-                : session.prepare(insert.sql(), insert.parameters().stream()
-                        .map(type -> type == Column.Type.INTERVAL ? Column.Type.VARCHAR : Column.Type.NULL).toList());
-    }
-
-    private CopyReceiver tableRows(CopyStatement statement, SqlCatalog catalog) {
-        PreparedSql prepared = prepareInsert(statement, catalog);
-        transaction.requireWritable("COPY FROM");
-        AtomicBoolean hasBegun = new AtomicBoolean();
-        ToLongFunction<List<List<Object>>> insert = batch -> transaction.insert(prepared, batch,
-                hasBegun.getAndSet(true));
-        return CopyRecords.matches(statement.options())
-                ? new CopyRecords(statement.options(), CopyIn.columns(statement, catalog), prepared.parameters(),
-                        session.executor().isAdministrator(), session.executor().scratch(),
-                        insert)
-                : new CopyIn(statement, catalog, prepared, StatementParser.MAX_BYTES,
-                        insert);
     }
 
     private Outcome copyOut(CopyStatement statement, Portal portal, boolean last) {
         try (Portal query = portal.inner(Objects.requireNonNull(portal.statement.inner()), portal.values)) {
             CopyOut copy = CopyOut.of(statement.options(), query.columns, transaction.settings().zone());
             transaction.start(query, last);
-            copy.begin(out.buffer());
+            Reply.copyBegins(out.buffer(), 'H', query.columns.size(), copy.isBinary());
+            if (copy.hasHeader()) {
+                Reply.copyLine(out.buffer(), copy::header);
+            }
             long count = read(query, Long.MAX_VALUE, row -> {
                 out.expect(row, query.statement);
-                copy.row(out.buffer(), row);
+                Reply.copyLine(out.buffer(), line -> copy.row(line, row));
             });
-            copy.end(out.buffer());
+            if (copy.isBinary()) {
+                Reply.copyLine(out.buffer(), copy::trailer);
+            }
+            Reply.plain(out.buffer(), 'c');
             return new Completed("COPY " + count);
         }
     }

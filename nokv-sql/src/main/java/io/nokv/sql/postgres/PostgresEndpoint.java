@@ -18,7 +18,6 @@ import io.nokv.base.port.Scheduler;
 import io.nokv.base.system.ClientListener;
 import io.nokv.base.system.LoopThreads;
 import io.nokv.fsmeta.api.Authenticator;
-import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.limit.ClientLimits;
@@ -26,9 +25,6 @@ import io.nokv.sql.limit.InProgress;
 import io.nokv.sql.limit.SlicedWrites;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -54,7 +50,7 @@ public final class PostgresEndpoint implements AutoCloseable {
     private final SecureRandom random = new SecureRandom();
     private final ConcurrentHashMap<Integer, ClientHandler> clients = new ConcurrentHashMap<>();
     /** Starts at random, so that a process id of another node, or from before a restart, does not signal an unrelated connection. */
-    private final AtomicInteger lastProcess = new AtomicInteger(random.nextInt(1 << 30));
+
     private final AtomicInteger sessions = new AtomicInteger();
     private volatile boolean draining;
     private volatile Supplier<SqlFailure> loginRejection = () -> null;
@@ -102,7 +98,7 @@ public final class PostgresEndpoint implements AutoCloseable {
                     protected void initChannel(SocketChannel channel) {
                         channel.pipeline().addLast(new FrameDecoder(options.maxMessageBytes(), limits.requestBytes()),
                                 new IdleStateHandler(0, 0, options.idleSeconds()), new SlicedWrites(Output.SLICE_BYTES),
-                                new ClientHandler(PostgresEndpoint.this, lastProcess.incrementAndGet(),
+                                new ClientHandler(PostgresEndpoint.this, engine().sessions().newProcessId(),
                                         random.nextInt()));
                     }
                 });
@@ -218,12 +214,6 @@ public final class PostgresEndpoint implements AutoCloseable {
         return startMillis;
     }
 
-    /** Returns the clients that have logged in, in the order of their process ids. */
-    List<Backend> backends() {
-        return clients.values().stream().map(ClientHandler::backend).filter(Objects::nonNull)
-                .sorted(Comparator.comparingInt(Backend::processId)).toList();
-    }
-
     InProgress requests() {
         return requests;
     }
@@ -236,6 +226,7 @@ public final class PostgresEndpoint implements AutoCloseable {
 
     void closed(int process) {
         clients.remove(process);
+        engine().sessions().releaseProcessId(process);
     }
 
     /** Sessions that were opened, or closed when negative. */

@@ -1,21 +1,21 @@
 package io.nokv.sql.postgres;
 
 import io.nokv.base.memory.MemoryPool;
-import io.nokv.base.memory.Reservation;
 import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.base.system.WaitFree;
+import io.nokv.fsmeta.api.SessionLock;
 import io.nokv.jdbc.lexer.SqlLexer;
 import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.limit.RowMemory;
 import io.nokv.sql.limit.SessionMemory;
 import io.nokv.sql.parse.CursorStatement;
 import io.nokv.sql.parse.SessionCommand;
+import io.nokv.sql.session.CopyReceiver;
 import io.nokv.sql.session.Executions;
 import io.nokv.sql.session.Portal;
 import io.nokv.sql.session.Portals;
@@ -29,6 +29,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The message flow of an authenticated client: simple queries, extended queries and COPY. The {@link Session} owns all state, and
@@ -91,6 +92,10 @@ final class PostgresSession implements AutoCloseable {
 
     void attach(Backend backend) {
         session.executor().attach(backend);
+    }
+
+    SessionLock.State locks(@Nullable List<SessionLock> contended) {
+        return session.locks(contended);
     }
 
     String mount() {
@@ -497,15 +502,6 @@ final class PostgresSession implements AutoCloseable {
         }
     }
 
-    private long finishCopy() {
-        try (Reservation work = new Reservation(rowPool, RowMemory.ALLOWANCE_BYTES)) {
-            work.resize(copying.workBytes());
-            long count = copying.end();
-            transaction.endCopy();
-            return count;
-        }
-    }
-
     /** Makes a running COPY FROM STDIN fail at its next message. It runs no execution while it waits for rows. Callable from any thread. */
     void cancelCopy() {
         cancelledCopy = copying;
@@ -523,7 +519,7 @@ final class PostgresSession implements AutoCloseable {
                     copyMemory.set(copying.bufferedBytes());
                 }
                 case Request.CopyDone _ -> {
-                    String tag = "COPY " + finishCopy();
+                    String tag = "COPY " + transaction.endCopy(copying, rowPool);
                     endCopy();
                     if (copyOfScript) {
                         completeSimple(tag);

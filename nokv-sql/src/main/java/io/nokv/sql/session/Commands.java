@@ -95,8 +95,7 @@ public final class Commands {
             case SessionCommand.Cursor(CursorStatement.Fetch fetch) -> fetch(fetch, portal, inPortions);
             case SessionCommand.Cursor(CursorStatement.Close close) -> close(close.cursor(), portal);
             case SessionCommand.Copy _ ->
-                throw SqlState.NOT_SUPPORTED.failure("COPY is not supported over JDBC")
-                        .withHint("use a PostgreSQL client");
+                throw new IllegalStateException("internal error: COPY has no portal of its own");
         };
     }
 

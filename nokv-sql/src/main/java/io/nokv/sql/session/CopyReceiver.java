@@ -1,7 +1,7 @@
-package io.nokv.sql.postgres;
+package io.nokv.sql.session;
 
 /** The consumer of the data of one COPY FROM STDIN. */
-interface CopyReceiver extends AutoCloseable {
+public interface CopyReceiver extends AutoCloseable {
     /** Returns the number of columns that the client is told. */
     int columns();
 

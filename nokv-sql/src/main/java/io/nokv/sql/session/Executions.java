@@ -75,10 +75,12 @@ public final class Executions {
     }
 
     /** Cancels the running statement if the condition holds, and never one that starts after the check. Callable from any thread. */
-    public void cancelIf(BooleanSupplier condition) {
+    public boolean cancelIf(BooleanSupplier condition) {
         long execution = running;
-        if (execution != 0 && condition.getAsBoolean()) {
-            executor.cancel(execution);
-        }
+        return execution != 0 && condition.getAsBoolean() && executor.cancel(execution);
+    }
+
+    long nanos() {
+        return clock.monotonicNanos();
     }
 }

@@ -3,8 +3,10 @@ package io.nokv.sql.session;
 import io.nokv.base.memory.SharedReservation;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
+import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.SessionCommand;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A session command that was prepared through {@link io.nokv.sql.api.SqlSession}. */
@@ -19,7 +21,11 @@ record PreparedCommand(Statement statement) implements PreparedSql {
         if (statement.command() instanceof SessionCommand.Begin || statement.command() instanceof SessionCommand.End) {
             return Kind.CONTROL;
         }
-        return statement.isRowChange() ? Kind.CHANGE : columns().isEmpty() ? Kind.COMMAND : Kind.QUERY;
+        boolean isChangingCopy = copy() instanceof CopyStatement copy
+                && (copy.from() || Objects.requireNonNull(statement.inner()).changes());
+        return statement.isRowChange() || isChangingCopy
+                ? Kind.CHANGE
+                : columns().isEmpty() ? Kind.COMMAND : Kind.QUERY;
     }
 
     @Override
@@ -29,13 +35,15 @@ record PreparedCommand(Statement statement) implements PreparedSql {
 
     @Override
     public List<Column> columns() {
-        return statement.columns();
+        return copy() instanceof CopyStatement copy && !copy.from() ? CopyCalls.COLUMNS : statement.columns();
     }
 
     @Override
     public List<Column.Type> parameters() {
         PreparedSql query = query();
-        return query == null ? List.of() : query.parameters();
+        return copy() instanceof CopyStatement copy && copy.from()
+                ? CopyCalls.PARAMETERS
+                : query == null ? List.of() : query.parameters();
     }
 
     @Override
@@ -44,7 +52,12 @@ record PreparedCommand(Statement statement) implements PreparedSql {
         return query == null ? null : query.memory();
     }
 
-    /** Returns the query of DECLARE. */
+    @Nullable
+    CopyStatement copy() {
+        return statement.command() instanceof SessionCommand.Copy(CopyStatement copy) ? copy : null;
+    }
+
+    /** Returns the query of DECLARE or COPY TO. */
     private @Nullable PreparedSql query() {
         return statement.inner() == null ? null : statement.inner().prepared();
     }

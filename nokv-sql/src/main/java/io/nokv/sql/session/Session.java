@@ -1,6 +1,7 @@
 package io.nokv.sql.session;
 
 import io.nokv.base.system.WaitFree;
+import io.nokv.fsmeta.api.SessionLock;
 import io.nokv.sql.api.ClientSession;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
@@ -13,6 +14,7 @@ import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.limit.SessionMemory;
+import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.SessionCommand;
 import io.nokv.sql.parse.syntax.DatabasePrefixes;
 import io.nokv.sql.parse.syntax.StatementParser;
@@ -21,9 +23,11 @@ import io.nokv.sql.setting.Settings;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A SQL session. The methods of {@link SqlSession} execute whole statements. The accessors give PostgreSQL's protocol the parts for single steps.
@@ -40,8 +44,12 @@ public final class Session implements SqlSession {
     private final Transaction transaction;
     private final Preparer preparer;
     private final Commands commands;
+    private final CopyCalls copies;
     /** The session commands that run or have unread rows, by the caller's id. */
     private final Map<Long, Portal> runningCommands = new ConcurrentHashMap<>();
+    private Consumer<String> notices = _ -> {};
+    /** The caller's id of the running piece of COPY FROM, or 0. */
+    private volatile long copyId;
     private boolean closed;
 
     private Session(SqlEngine engine, SqlExecutor executor, SqlEngine.SessionOptions options) {
@@ -54,6 +62,7 @@ public final class Session implements SqlSession {
         this.transaction = new Transaction(executor, executions, settings, portals);
         this.preparer = new Preparer(executor, mount, transaction, portals, new PreparedStatements(memory));
         this.commands = new Commands(preparer, settings, executions);
+        this.copies = new CopyCalls(transaction, memory, engine.serverMemory().rows());
         settings.setReadOnlyConnection(executor.isReplica() && !options.ofPostgres());
         executor.attach(settings);
     }
@@ -79,12 +88,28 @@ public final class Session implements SqlSession {
 
     @Override
     public void sendNoticesTo(Consumer<String> receiver) {
+        notices = receiver;
         settings.sendNoticesTo(receiver);
     }
 
     @Override
     public void attach(ClientSession client) {
         executor.attach(client);
+    }
+
+    @Override
+    public SessionLock.State locks(@Nullable List<SessionLock> contended) {
+        return executor.locks(contended);
+    }
+
+    /** Lets the methods of {@link SqlSession} execute COPY. */
+    public void use(CopyFormats formats) {
+        copies.use(formats);
+    }
+
+    /** Returns the receiver of notices. */
+    public Consumer<String> notices() {
+        return message -> notices.accept(message);
     }
 
     public SqlExecutor executor() {
@@ -159,6 +184,18 @@ public final class Session implements SqlSession {
 
     private SqlResult executeStatement(PreparedSql statement, List<Object> parameters, long statementId, long maxRows,
             long timeoutMillis) {
+        if (statement instanceof PreparedCommand command && command.copy() instanceof CopyStatement copy
+                && copy.from()) {
+            if (!copies.isUnfinished()) {
+                beginStatement();
+            }
+            copyId = statementId;
+            try {
+                return copies.receive(command.statement(), copy, parameters);
+            } finally {
+                copyId = 0;
+            }
+        }
         TransactionSettings.Snapshot before = beginStatement();
         int lockMark = transaction.locks().mark();
         try {
@@ -179,6 +216,7 @@ public final class Session implements SqlSession {
     /** Ends the transaction of an earlier autocommitted query whose rows the caller has not read to their end. */
     private TransactionSettings.Snapshot beginStatement() {
         requireOpen();
+        copies.requireFinished();
         if (transaction.locks().mark() > 0) {
             WaitFree.refuse();
         }
@@ -191,7 +229,7 @@ public final class Session implements SqlSession {
             throw SqlState.INVALID_CURSOR_STATE
                     .failure("the cursor was declared after this FETCH was prepared; prepare the FETCH again");
         }
-        Portal portal = new Portal(command, parameters, command.columns(), Portal.TEXT);
+        Portal portal = new Portal(command, parameters, new PreparedCommand(command).columns(), Portal.TEXT);
         portal.timeoutMillis = timeoutMillis;
         SessionMemory.Charge charge = memory.newCharge();
         portal.memory = charge;
@@ -203,7 +241,14 @@ public final class Session implements SqlSession {
         boolean hasRows = false;
         try {
             transaction.admit(portal);
-            hasRows = commands.start(portal, true, true) == null;
+            if (command.command() instanceof SessionCommand.Copy(CopyStatement copy)) {
+                portal.execution = executions.newId();
+                portal.result = copies.formats().pieces(copy,
+                        portal.inner(Objects.requireNonNull(command.inner()), parameters));
+                hasRows = true;
+            } else {
+                hasRows = commands.start(portal, true, true) == null;
+            }
             return result;
         } finally {
             if (!hasRows) {
@@ -232,6 +277,9 @@ public final class Session implements SqlSession {
 
     @Override
     public boolean cancel(long statementId) {
+        if (copyId != 0 && copyId == statementId) {
+            return executions.cancelIf(() -> copyId == statementId);
+        }
         Portal command = runningCommands.get(statementId);
         return executor.cancel(command == null ? statementId : command.execution);
     }
@@ -250,7 +298,7 @@ public final class Session implements SqlSession {
 
     @Override
     public void abortTransaction() {
-        if (transaction.inBlock()) {
+        if (!copies.abort() && transaction.inBlock()) {
             transaction.fail();
         }
     }
@@ -268,6 +316,7 @@ public final class Session implements SqlSession {
 
     @Override
     public void endBatch(boolean commit) {
+        copies.requireFinished();
         transaction.endBatch(commit);
     }
 
@@ -279,6 +328,7 @@ public final class Session implements SqlSession {
     @Override
     public void setAutoCommit(boolean on) {
         requireOpen();
+        copies.requireFinished();
         transaction.setAutoCommit(on);
     }
 
@@ -310,6 +360,7 @@ public final class Session implements SqlSession {
     @Override
     public void commit() {
         requireOpen();
+        copies.requireFinished();
         if (!transaction.inBlock()) {
             throw SqlState.INVALID_TRANSACTION_STATE.failure("cannot commit in autocommit mode");
         }
@@ -318,13 +369,14 @@ public final class Session implements SqlSession {
 
     @Override
     public void rollback() {
+        copies.abort();
         beginStatement();
         transaction.rollback();
     }
 
     @Override
     public boolean inTransaction() {
-        return transaction.isInProgress();
+        return transaction.isInProgress() || copies.isUnfinished();
     }
 
     @Override
@@ -388,7 +440,7 @@ public final class Session implements SqlSession {
             return;
         }
         closed = true;
-        try (executor; memory) {
+        try (executor; memory; copies) {
             transaction.listeners().close();
             preparer.portals().closeIf(_ -> true);
         }

@@ -1,5 +1,7 @@
 package io.nokv.sql.session;
 
+import io.nokv.base.memory.MemoryPool;
+import io.nokv.base.memory.Reservation;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SessionLocks;
 import io.nokv.sql.api.SessionState;
@@ -9,6 +11,7 @@ import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.api.TableLock;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.limit.RowMemory;
 import io.nokv.sql.parse.CursorStatement;
 import io.nokv.sql.parse.SessionCommand;
 import io.nokv.sql.setting.Settings;
@@ -69,6 +72,8 @@ public final class Transaction {
     private volatile boolean executorBegun;
     /** Whether an Execute message has run in this transaction. */
     private boolean pipelined;
+    /** When the last COPY FROM began. */
+    private long copyNanos;
 
     Transaction(SqlExecutor executor, Executions executions, TransactionSettings settings, Portals portals) {
         this.executor = executor;
@@ -273,6 +278,21 @@ public final class Transaction {
         return Objects.requireNonNull(portal.statement.prepared()).locksRows();
     }
 
+    /** Starts the time limit of COPY FROM, which covers all its batches. */
+    public void beginCopy() {
+        requireWritable("COPY FROM");
+        copyNanos = executions.nanos();
+    }
+
+    private long copyTimeout() {
+        long limit = timeout(0);
+        long left = limit - (executions.nanos() - copyNanos) / 1_000_000;
+        if (limit > 0 && left <= 0) {
+            throw SqlState.CANCELLED.failure("the statement took longer than its limit of " + limit + " ms");
+        }
+        return limit == 0 ? 0 : left;
+    }
+
     /**
      * Inserts a batch of rows for COPY, and returns their number.
      *
@@ -283,12 +303,17 @@ public final class Transaction {
         long id = executions.newId();
         executions.started(id, insert);
         prepareFor(insert, false);
-        return Arrays.stream(executor.copy(insert, rows, continues, id, timeout(0))).sum();
+        return Arrays.stream(executor.copy(insert, rows, continues, id, copyTimeout())).sum();
     }
 
-    /** Checks the references between the rows of a COPY, after its last batch. */
-    public void endCopy() {
-        executions.run(id -> executor.checkConstraints(false, id, timeout(0)));
+    /** Processes the rest of a COPY, checks the references between its rows, and returns their number. */
+    public long endCopy(CopyReceiver receiver, MemoryPool rowPool) {
+        try (Reservation work = new Reservation(rowPool, RowMemory.ALLOWANCE_BYTES)) {
+            work.resize(receiver.workBytes());
+            long count = receiver.end();
+            executions.run(id -> executor.checkConstraints(false, id, copyTimeout()));
+            return count;
+        }
     }
 
     void lockTables(List<TableLock> tables, Portal portal) {

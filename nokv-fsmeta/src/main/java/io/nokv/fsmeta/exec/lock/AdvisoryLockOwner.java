@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.RowLockRequest;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 
 /**
@@ -21,7 +22,7 @@ final class AdvisoryLockOwner implements AdvisoryLocks, Leaseholder {
     private final long owner;
     /** Guards both sets. It is held during a release or reclaim, so that neither overtakes the other. */
     private final FairMutex mutex;
-    private final Set<LockService.Lock> held = new HashSet<>();
+    private final Set<LockService.Lock> held = ConcurrentHashMap.newKeySet();
     /** The locks that the table may have, because a call has failed. */
     private final Set<LockService.Lock> unreleased = new HashSet<>();
     private volatile int count;
@@ -91,6 +92,11 @@ final class AdvisoryLockOwner implements AdvisoryLocks, Leaseholder {
             }
             mutex.release();
         }
+    }
+
+    @Override
+    public List<LockService.Lock> all() {
+        return List.copyOf(held);
     }
 
     @Override

@@ -19,7 +19,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -38,7 +37,7 @@ public final class LeasedRowLocks extends RowLocks {
     private final LockLeader local;
     private volatile LockService service;
     /** The owners whose leases need renewal. */
-    private final Map<Long, Leaseholder> leased = new ConcurrentHashMap<>();
+    private final Map<Long, Leaseholder> leased = owners.holders;
     private final AtomicBoolean renewing = new AtomicBoolean();
     /** The mark of the topic at which the leader last reported that nobody uses locks. Until it moves, plain changes need no call. */
     private volatile long unusedAt = -1;
@@ -81,7 +80,7 @@ public final class LeasedRowLocks extends RowLocks {
 
     /** A change does not depend on the leader as long as no transaction is known to use locks. */
     @Override
-    List<Outcome> acquire(LockService.Request request) {
+    List<Outcome> send(LockService.Request request) {
         if (LockIds.isAdvisory(request.mount())) {
             return service.acquire(request);
         }
@@ -117,8 +116,7 @@ public final class LeasedRowLocks extends RowLocks {
     }
 
     @Override
-    void releaseAll(long owner, long commitVersion) {
-        leased.remove(owner);
+    void sendReleaseAll(long owner, long commitVersion) {
         tryCall(() -> service.releaseAll(owner, commitVersion));
     }
 
@@ -141,18 +139,8 @@ public final class LeasedRowLocks extends RowLocks {
 
     @Override
     void keepAlive(long owner, Leaseholder locks) {
-        leased.put(owner, locks);
+        super.keepAlive(owner, locks);
         scheduleRenewal();
-    }
-
-    @Override
-    void stopRenewal(long owner) {
-        leased.remove(owner);
-    }
-
-    @Override
-    boolean isRenewed(long owner) {
-        return leased.containsKey(owner);
     }
 
     @Override

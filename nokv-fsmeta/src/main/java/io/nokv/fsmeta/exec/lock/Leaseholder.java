@@ -1,9 +1,14 @@
 package io.nokv.fsmeta.exec.lock;
 
-/** An owner in the lock table of a distributed store. {@link RowLocks} renews its lease from a background task. */
+import java.util.List;
+
+/** An owner in the lock table. In a distributed store, {@link RowLocks} renews its lease from a background task. */
 interface Leaseholder {
     /** Returns the number of locks that the table should have. */
     int count();
+
+    /** Returns the held locks. Callable from any thread. */
+    List<LockService.Lock> all();
 
     /**
      * Handles the result of a renewal.

@@ -27,7 +27,7 @@ public final class LocalRowLocks extends RowLocks {
     }
 
     @Override
-    List<Outcome> acquire(LockService.Request request) {
+    List<Outcome> send(LockService.Request request) {
         return table.acquire(request);
     }
 
@@ -38,19 +38,8 @@ public final class LocalRowLocks extends RowLocks {
     }
 
     @Override
-    void releaseAll(long owner, long commitVersion) {
+    void sendReleaseAll(long owner, long commitVersion) {
         table.releaseAll(owner, commitVersion);
-    }
-
-    @Override
-    void keepAlive(long owner, Leaseholder locks) {}
-
-    @Override
-    void stopRenewal(long owner) {}
-
-    @Override
-    boolean isRenewed(long owner) {
-        return false;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.nokv.fsmeta.exec.lock;
 
+import io.nokv.fsmeta.api.SessionLock;
+
 /** The numbers by which advisory locks share the table, and its messages, with row locks. */
 final class LockIds {
     /** These bits are added to the mount of an advisory lock, whose key takes the place of the inode. No mount has them. */
@@ -56,5 +58,13 @@ final class LockIds {
     /** Returns a number that all owners of one session share. At most one of them waits at a time. */
     static long sessionOf(long owner) {
         return owner >>> OWNER_BITS;
+    }
+
+    static SessionLock describe(LockService.Lock lock) {
+        long space = lock.mount();
+        return new SessionLock(!isAdvisory(space) || isClaim(space)
+                ? SessionLock.Kind.DATA
+                : (space & KEY_PAIR) == 0 ? SessionLock.Kind.ADVISORY : SessionLock.Kind.ADVISORY_PAIR, space,
+                lock.inode(), lock.mode());
     }
 }

@@ -6,6 +6,7 @@ import io.nokv.base.port.TimeLimit;
 import io.nokv.fsmeta.api.AdvisoryLockSource;
 import io.nokv.fsmeta.api.AdvisoryLocks;
 import io.nokv.fsmeta.api.RowLockRequest.Outcome;
+import io.nokv.fsmeta.api.SessionLock;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.Txn;
@@ -20,12 +21,14 @@ import org.jspecify.annotations.Nullable;
 public abstract sealed class RowLocks implements AdvisoryLockSource permits LocalRowLocks, LeasedRowLocks {
     final TxnRunner runner;
     final Ports ports;
+    final LockOwners owners;
     private final Mounts mounts;
 
     RowLocks(TxnRunner runner, Ports ports, Mounts mounts) {
         this.runner = runner;
         this.ports = ports;
         this.mounts = mounts;
+        this.owners = new LockOwners(ports.clock());
     }
 
     /** Returns the key whose leader keeps the lock table. It is in the root region, which every transaction needs anyway. */
@@ -66,19 +69,42 @@ public abstract sealed class RowLocks implements AdvisoryLockSource permits Loca
     }
 
     /** See {@link LockService#acquire}. */
-    abstract List<Outcome> acquire(LockService.Request request);
+    final List<Outcome> acquire(LockService.Request request) {
+        List<Outcome> outcomes = send(request);
+        owners.record(request, outcomes);
+        return outcomes;
+    }
+
+    abstract List<Outcome> send(LockService.Request request);
+
+    @Override
+    public SessionLock.State locksOf(long session, @Nullable List<SessionLock> contended) {
+        return owners.locksOf(session, contended);
+    }
 
     /** Returns false if the leader is unreachable. */
     abstract boolean release(long owner, List<LockService.Lock> locks);
 
-    abstract void releaseAll(long owner, long commitVersion);
+    final void releaseAll(long owner, long commitVersion) {
+        stopRenewal(owner);
+        owners.endWait(owner);
+        sendReleaseAll(owner, commitVersion);
+    }
+
+    abstract void sendReleaseAll(long owner, long commitVersion);
 
     /** Renews the lease of an owner until {@link #releaseAll} or {@link #stopRenewal}. */
-    abstract void keepAlive(long owner, Leaseholder locks);
+    void keepAlive(long owner, Leaseholder locks) {
+        owners.holders.put(owner, locks);
+    }
 
-    abstract void stopRenewal(long owner);
+    final void stopRenewal(long owner) {
+        owners.holders.remove(owner);
+    }
 
-    abstract boolean isRenewed(long owner);
+    final boolean isRenewed(long owner) {
+        return owners.holders.containsKey(owner);
+    }
 
     /** Returns whether the table may have dropped the locks of an owner whose last renewal was sent this long ago. */
     abstract boolean mayHaveExpired(long sinceRenewalNanos);

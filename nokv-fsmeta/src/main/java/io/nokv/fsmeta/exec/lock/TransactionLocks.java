@@ -486,7 +486,8 @@ public final class TransactionLocks implements Leaseholder {
         return hasClaims || !guarded.isEmpty();
     }
 
-    private List<Lock> all() {
+    @Override
+    public List<Lock> all() {
         mutex.lock();
         try {
             return List.copyOf(held);

@@ -1,10 +1,13 @@
 package io.nokv.server.cluster.admin;
 
 import com.google.protobuf.ByteString;
+import io.nokv.fsmeta.api.RowLockRequest;
+import io.nokv.fsmeta.api.SessionLock;
 import io.nokv.proto.cluster.v1.ListSqlSessionsRequest;
 import io.nokv.proto.cluster.v1.ListSqlSessionsResponse;
 import io.nokv.proto.cluster.v1.SignalSqlSessionRequest;
 import io.nokv.proto.cluster.v1.SignalSqlSessionResponse;
+import io.nokv.proto.cluster.v1.SqlLock;
 import io.nokv.proto.cluster.v1.SqlSession;
 import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.sql.api.Backend;
@@ -21,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Both ends of the calls by which a node lists and signals the SQL sessions of the other nodes. Thread-safe. */
 public final class SessionCalls implements SessionRegistry.Peers {
+    private static final List<SessionLock.Kind> KINDS = List.of(SessionLock.Kind.values());
+    private static final List<RowLockRequest.Mode> MODES = List.of(RowLockRequest.Mode.values());
+
     private final Supplier<Map<Long, String>> others;
     private final Nodes nodes;
 
@@ -31,8 +37,11 @@ public final class SessionCalls implements SessionRegistry.Peers {
     }
 
     @Override
-    public SessionRegistry.Listing list(@Nullable String principal) {
+    public SessionRegistry.Listing list(@Nullable String principal, @Nullable List<SessionLock> contended) {
         ListSqlSessionsRequest.Builder builder = ListSqlSessionsRequest.newBuilder();
+        if (contended != null) {
+            builder.setWithLocks(true).addAllContended(contended.stream().map(SessionCalls::encodeLock).toList());
+        }
         ListSqlSessionsRequest request = (principal == null ? builder : builder.setPrincipal(principal)).build();
         Map<Long, ListSqlSessionsResponse> responses = nodes.askAll(others.get(),
                 node -> node.listSqlSessions(request));
@@ -63,7 +72,8 @@ public final class SessionCalls implements SessionRegistry.Peers {
 
     static ListSqlSessionsResponse serve(SessionRegistry sessions, ListSqlSessionsRequest request) {
         return ListSqlSessionsResponse.newBuilder()
-                .addAllSessions(sessions.listLocal(request.hasPrincipal() ? request.getPrincipal() : null).stream()
+                .addAllSessions(sessions.listLocal(request.hasPrincipal() ? request.getPrincipal() : null,
+                        request.getWithLocks() ? decodeLocks(request.getContendedList()) : null).stream()
                         .map(SessionCalls::encode).toList())
                 .build();
     }
@@ -83,8 +93,13 @@ public final class SessionCalls implements SessionRegistry.Peers {
                 .setConnectedMillis(activity.connectedMillis()).setState(activity.state()).setQuery(activity.query())
                 .setQueryMillis(activity.queryMillis());
         if (row.processId() != null) {
-            session.setProcessId(row.processId());
+            session = row.isJdbc() ? session.setJdbcProcessId(row.processId()) : session.setProcessId(row.processId());
         }
+        SessionLock awaited = row.locks().awaited();
+        if (awaited != null) {
+            session.setAwaited(encodeLock(awaited)).setWaitMillis(row.locks().waitMillis());
+        }
+        session.addAllHeld(row.locks().held().stream().map(SessionCalls::encodeLock).toList());
         InetSocketAddress client = activity.client();
         if (client != null) {
             session.setClientAddress(ByteString.copyFrom(client.getAddress().getAddress()))
@@ -94,10 +109,28 @@ public final class SessionCalls implements SessionRegistry.Peers {
     }
 
     private static SessionRegistry.Row decode(long node, SqlSession session) {
-        return new SessionRegistry.Row(session.getId(), node, session.hasProcessId() ? session.getProcessId() : null,
+        return new SessionRegistry.Row(session.getId(), node, !session.hasProcessId(),
+                session.hasProcessId()
+                        ? (Integer) session.getProcessId()
+                        : session.hasJdbcProcessId() ? (Integer) session.getJdbcProcessId() : null,
                 new Backend.Activity(session.getMount(), session.getUser(), session.getApplication(),
                         clientOf(session), session.getConnectedMillis(), session.getState(), session.getQuery(),
-                        session.getQueryMillis()));
+                        session.getQueryMillis()),
+                new SessionLock.State(session.hasAwaited() ? decodeLock(session.getAwaited()) : null,
+                        session.getWaitMillis(), decodeLocks(session.getHeldList())));
+    }
+
+    private static SqlLock encodeLock(SessionLock lock) {
+        return SqlLock.newBuilder().setKind(KINDS.indexOf(lock.kind())).setSpace(lock.space()).setKey(lock.key())
+                .setMode(MODES.indexOf(lock.mode())).build();
+    }
+
+    private static SessionLock decodeLock(SqlLock lock) {
+        return new SessionLock(KINDS.get(lock.getKind()), lock.getSpace(), lock.getKey(), MODES.get(lock.getMode()));
+    }
+
+    private static List<SessionLock> decodeLocks(List<SqlLock> locks) {
+        return locks.stream().map(SessionCalls::decodeLock).toList();
     }
 
     private static @Nullable InetSocketAddress clientOf(SqlSession session) {

@@ -44,7 +44,7 @@ final class CopyParser {
         if (in.is(Token.Kind.STRING) || in.is("PROGRAM")) {
             throw SqlState.NOT_SUPPORTED.failure("COPY with a server-side file or program is not supported")
                     .withHint("use "
-                            + (from ? "FROM STDIN" : "TO STDOUT") + ", or \\copy in psql");
+                            + (from ? "FROM STDIN" : "TO STDOUT") + ", or \\copy in the shell");
         }
         // PostgreSQL accepts either word for both directions.
         if (!in.acceptUnlisted(from ? "STDOUT" : "STDIN")) {

@@ -40,16 +40,20 @@ final class BranchReadersTest {
         project = home.cd("project");
         project.ok("init");
         for (int i = 0; i < 60; i++) {
-            Folders.write(project.file("data"), "d" + i % 4 + "/f" + i / 4, i % 7 == 0 ? Folders.large(i) : "x".repeat(i));
+            Folders.write(project.file("data"), "d" + i % 4 + "/f" + i / 4,
+                    i % 7 == 0 ? Folders.large(i) : "x".repeat(i));
         }
         project.ok("track data /ds --label v1");
         project.sql("CREATE INDEX by_size ON files (size)");
-        project.sql("INSERT INTO xattrs (inode, name, text) SELECT inode, 'user.class', 'cat' FROM files WHERE name = 'f2'");
+        project.sql(
+                "INSERT INTO xattrs (inode, name, text) SELECT inode, 'user.class', 'cat' FROM files WHERE name = 'f2'");
         project.ok("push --label v2");
     }
 
     private static List<String> results(UserShell shell, String version) {
-        return QUERIES.stream().map(query -> shell.run("sql", "--format", "csv", "-e", query.formatted(version)).expect(0).out()).toList();
+        return QUERIES.stream()
+                .map(query -> shell.run("sql", "--format", "csv", "-e", query.formatted(version)).expect(0).out())
+                .toList();
     }
 
     private void assertHas(Map<String, String> files, String database) throws IOException {

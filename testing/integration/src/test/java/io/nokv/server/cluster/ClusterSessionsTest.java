@@ -157,17 +157,70 @@ class ClusterSessionsTest {
         }
     }
 
-    /** Released scripts terminate all rows of {@code pg_stat_activity}, and pass process ids as integers. */
+    @ParameterizedTest
+    @ValueSource(strings = {"jdbc", "postgresql"})
+    void anyNodeNamesTheSessionThatBlocksAnother(String protocol) throws Exception {
+        try (Connection holder = connect(protocol, cluster.gateway(), "ada");
+                Connection waiter = connect("jdbc", cluster.node(2), "bob");
+                Connection bob = connect(protocol, cluster.node(1), "bob");
+                Connection admin = connect(protocol, cluster.node(3), "admin")) {
+            String holding = text(holder, "SELECT pg_backend_pid()");
+            String waiting = text(waiter, "SELECT pg_backend_pid()");
+            text(admin, "CREATE TABLE " + protocol + " AS SELECT 1 AS id");
+            text(admin, "GRANT ALL ON " + protocol + " TO PUBLIC");
+            holder.setAutoCommit(false);
+            text(holder, "UPDATE " + protocol + " SET id = 2");
+            FutureTask<String> update = new FutureTask<>(
+                    () -> text(waiter, "UPDATE " + protocol + " SET id = id + 10 RETURNING id"));
+            Thread.ofVirtual().start(update);
+            String blockers = "SELECT pid || ' ' || wait_event || ' ' || pg_blocking_pids(pid)::text FROM pg_stat_activity WHERE wait_event_type = 'Lock'";
+            Await.until("the wait", () -> text(admin, blockers).equals(waiting + " transactionid {" + holding + "}"));
+            assertEquals(waiting + " " + holding, text(admin, "SELECT w.pid || ' ' || h.pid FROM pg_locks w"
+                    + " JOIN pg_locks h USING (locktype, transactionid) WHERE h.granted AND NOT w.granted"));
+            assertEquals(waiting + " transactionid {}", text(bob, blockers));
+            assertEquals(waiting, text(bob, "SELECT pid FROM pg_locks"));
+            assertEquals("false", text(bob, "SELECT pg_terminate_backend(" + holding + ")"));
+            assertEquals("true", text(admin, "SELECT pg_terminate_backend(" + holding + ")"));
+            assertEquals("11", update.get());
+            assertEquals("", text(admin, blockers) + text(admin, "SELECT pid FROM pg_locks"));
+        }
+    }
+
     @Test
-    void theActivityViewAndProcessIdsStayLocal() throws SQLException {
+    void advisoryLocksAreListedAndACancelEndsTheirWait() throws Exception {
+        try (Connection holder = connect("postgresql", cluster.node(1), "ada");
+                Connection waiter = connect("jdbc", cluster.gateway(), "ada");
+                Connection observer = connect("jdbc", cluster.node(2), "ada")) {
+            String waiting = text(waiter, "SELECT pg_backend_pid()");
+            text(holder, "SELECT pg_advisory_lock(4294967298), pg_advisory_lock_shared(3, -4)");
+            FutureTask<String> lock = new FutureTask<>(
+                    () -> assertThrows(SQLException.class, () -> text(waiter, "SELECT pg_advisory_lock(3, -4)"))
+                            .getSQLState());
+            Thread.ofVirtual().start(lock);
+            String locks = "SELECT concat_ws(' ', classid, objid, objsubid, mode, granted::text) FROM pg_locks WHERE locktype = 'advisory' ORDER BY 1";
+            String held = "1 2 1 ExclusiveLock true, %s3 4294967292 2 ShareLock true";
+            Await.until("the wait",
+                    () -> text(observer, locks).equals(held.formatted("3 4294967292 2 ExclusiveLock false, ")));
+            assertEquals(text(holder, "SELECT pg_backend_pid()"),
+                    text(observer, "SELECT unnest(pg_blocking_pids(" + waiting + "))"));
+            assertEquals("true", text(observer, "SELECT pg_cancel_backend(" + waiting + ")"));
+            assertEquals("57014", lock.get());
+            Await.until("the end of the wait", () -> text(observer, locks).equals(held.formatted("")));
+            text(holder, "SELECT pg_advisory_unlock_all()");
+            assertEquals("", text(observer, locks));
+        }
+    }
+
+    @Test
+    void bothViewsHaveTheSessionsOfAllNodesWithDistinctProcessIds() throws SQLException {
         try (Connection jdbc = connect("jdbc", cluster.node(1), "admin");
-                Connection remote = connect("postgresql", cluster.node(2), "admin");
+                Connection _ = connect("postgresql", cluster.node(2), "admin");
                 Connection admin = connect("postgresql", cluster.node(1), "admin");
                 PreparedStatement cancel = admin.prepareStatement("SELECT pg_cancel_backend(?)")) {
-            assertEquals("", text(jdbc, "SELECT pid FROM pg_stat_activity"));
-            assertEquals(text(admin, "SELECT pg_backend_pid()"), text(admin, "SELECT pid FROM pg_stat_activity"));
-            assertEquals("false",
-                    text(admin, "SELECT pg_terminate_backend(" + text(remote, "SELECT pg_backend_pid()") + ")"));
+            Await.until("the sessions of other tests to end",
+                    () -> text(jdbc, "SELECT count(*) FROM pg_stat_sessions").equals("3"));
+            assertEquals("3",
+                    text(jdbc, "SELECT count(DISTINCT pid) FROM pg_stat_activity JOIN pg_stat_sessions USING (pid)"));
             assertEquals("int4", cancel.getParameterMetaData().getParameterTypeName(1));
             assertEquals("false", text(admin, "SELECT pg_cancel_backend('" + Long.MAX_VALUE + "')"));
         }

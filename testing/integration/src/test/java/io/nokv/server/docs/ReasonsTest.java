@@ -526,7 +526,8 @@ class ReasonsTest {
         note("CheckHistory", () -> drafts.hasHistory(mount, new HistoryMark(1, 1)));
         note("ListWritableDirectories", () -> drafts.writableDirectories(mount));
         for (int labels : List.of(1, 1_001)) {
-            note("FindRetiredLabels", () -> drafts.retiredLabels(mount, EntryPath.of("/d"), Collections.nCopies(labels, "v1")));
+            note("FindRetiredLabels",
+                    () -> drafts.retiredLabels(mount, EntryPath.of("/d"), Collections.nCopies(labels, "v1")));
         }
         SnapshotInfo used = namespace.snapshotSubtree("m", Namespace.ROOT_INODE, "used");
         for (long inode : inodes) {
