@@ -16,12 +16,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A mount of the namespace as a file system: it answers the requests about names and attributes, and forwards those about open files. */
 final class NamespaceFiles implements KernelMount.FileSystem {
     private static final int EXCLUSIVE = 0200;
     private static final long LOOKUP_WAIT_MILLIS = 2;
+    private static final int ROOT_CHECKS_BEFORE_LEASE = 8;
     /** The largest number of seconds whose nanoseconds fit a long. */
     private static final long MAX_SECONDS = Long.MAX_VALUE / 1_000_000_000L;
     /** How long the kernel caches the attributes of a directory without a lease. It covers the rest of the system call that has looked the directory up. */
@@ -39,8 +40,8 @@ final class NamespaceFiles implements KernelMount.FileSystem {
     private final LeasedDirectories leases;
     private final KernelNames names;
     private final Duration nameCache;
-    /** Whether the kernel has requested the root's attributes since its last lookup in the root. */
-    private final AtomicBoolean isRootChecked = new AtomicBoolean();
+    /** The requests for the root's attributes since the last lookup in the root. */
+    private final AtomicLong rootChecks = new AtomicLong();
 
     /** @param nameCache how long the kernel may use a name without looking it up again */
     NamespaceFiles(Namespace namespace, String mount, Capacity capacity, Inodes inodes, FileRequests files,
@@ -158,7 +159,7 @@ final class NamespaceFiles implements KernelMount.FileSystem {
 
     private void lookup(Request r, FileName name) {
         if (r.isAboutRoot()) {
-            isRootChecked.set(false);
+            rootChecks.set(0);
         }
         LeasedDirectories.Lookup leased = leases.lookup(r.inode(), name, nameCache.isZero() && names.takesLoans());
         Duration loan = names.lend(r, leased == null ? null : leased.loan());
@@ -274,7 +275,7 @@ final class NamespaceFiles implements KernelMount.FileSystem {
             return;
         }
         // Each absolute path checks the root's mode. A lookup requests the lease too, but none arrives while the kernel caches the names.
-        if (r.isAboutRoot() && isRootChecked.getAndSet(true)) {
+        if (r.isAboutRoot() && rootChecks.incrementAndGet() >= ROOT_CHECKS_BEFORE_LEASE) {
             leases.request(r.inode());
         }
         LeasedDirectories.Lookup leased = leases.lendAttributes(r.inode());

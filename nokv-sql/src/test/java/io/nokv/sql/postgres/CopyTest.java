@@ -92,17 +92,10 @@ class CopyTest {
     void binaryRowsAreReadAgainWhereverTheyAreCut() {
         List<Column> columns = List.of(column("a"), new Column("b", "", Column.Type.BIGINT, 0, 0, true, ""));
         CopyOut copy = new CopyOut(null, columns, ZoneOffset.UTC);
-        ByteBuf out = Unpooled.buffer();
-        copy.begin(out);
-        List<Object[]> rows = List.of(new Object[]{"it's", 5L}, new Object[]{null, null}, new Object[]{"", -1L});
-        rows.forEach(row -> copy.row(out, row));
-        copy.end(out);
         ByteBuf sent = Unpooled.buffer();
-        while (out.isReadable()) {
-            boolean isData = out.readByte() == 'd';
-            ByteBuf body = out.readSlice(out.readInt() - 4);
-            sent.writeBytes(isData ? body : Unpooled.EMPTY_BUFFER);
-        }
+        List<Object[]> rows = List.of(new Object[]{"it's", 5L}, new Object[]{null, null}, new Object[]{"", -1L});
+        rows.forEach(row -> copy.row(sent, row));
+        copy.trailer(sent);
         for (int piece = 1; piece <= sent.readableBytes(); piece++) {
             List<String> read = new ArrayList<>();
             CopyTuples tuples = new CopyTuples(fields -> read.add(
