@@ -1,6 +1,6 @@
 package io.nokv.sqlline;
 
-import io.nokv.jdbc.CopyManager;
+import io.nokv.jdbc.CopyClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -59,7 +59,7 @@ record CopyCommand(String sql, boolean isFrom, @Nullable Path file) {
 
     /** Returns the number of rows. */
     long run(Connection connection, OutputStream output) throws SQLException, IOException {
-        CopyManager copies = new CopyManager(connection);
+        CopyClient copies = new CopyClient(connection);
         if (file == null) {
             return copies.copyOut(sql, output);
         } else if (isFrom) {

@@ -22,7 +22,7 @@ interface GuardedSessions extends GuardedCalls {
                 return all().rowLocks().advisoryLocks(mount, session);
             }
 
-            /** Needs no right, because only a session knows its own number. */
+            // It needs no right, because only a session knows its own number.
             @Override
             public SessionLock.State locksOf(long session, @Nullable List<SessionLock> contended) {
                 return all().rowLocks().locksOf(session, contended);

@@ -63,7 +63,7 @@ final class CopyCalls implements AutoCloseable {
         try {
             if (parameters.size() != PARAMETERS.size()) {
                 throw SqlState.NOT_SUPPORTED.failure("COPY FROM STDIN needs its data")
-                        .withHint("call io.nokv.jdbc.CopyManager, or enter \\copy in the shell");
+                        .withHint("call io.nokv.jdbc.CopyClient, or enter \\copy in the shell");
             }
             Unfinished open = unfinished;
             // After a reconnection, the remaining pieces must not begin a new COPY.

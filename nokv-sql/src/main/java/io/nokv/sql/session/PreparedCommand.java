@@ -21,8 +21,7 @@ record PreparedCommand(Statement statement) implements PreparedSql {
         if (statement.command() instanceof SessionCommand.Begin || statement.command() instanceof SessionCommand.End) {
             return Kind.CONTROL;
         }
-        boolean isChangingCopy = copy() instanceof CopyStatement copy
-                && (copy.from() || Objects.requireNonNull(statement.inner()).changes());
+        boolean isChangingCopy = isCopy(true) || (isCopy(false) && Objects.requireNonNull(statement.inner()).changes());
         return statement.isRowChange() || isChangingCopy
                 ? Kind.CHANGE
                 : columns().isEmpty() ? Kind.COMMAND : Kind.QUERY;
@@ -35,13 +34,13 @@ record PreparedCommand(Statement statement) implements PreparedSql {
 
     @Override
     public List<Column> columns() {
-        return copy() instanceof CopyStatement copy && !copy.from() ? CopyCalls.COLUMNS : statement.columns();
+        return isCopy(false) ? CopyCalls.COLUMNS : statement.columns();
     }
 
     @Override
     public List<Column.Type> parameters() {
         PreparedSql query = query();
-        return copy() instanceof CopyStatement copy && copy.from()
+        return isCopy(true)
                 ? CopyCalls.PARAMETERS
                 : query == null ? List.of() : query.parameters();
     }
@@ -52,9 +51,8 @@ record PreparedCommand(Statement statement) implements PreparedSql {
         return query == null ? null : query.memory();
     }
 
-    @Nullable
-    CopyStatement copy() {
-        return statement.command() instanceof SessionCommand.Copy(CopyStatement copy) ? copy : null;
+    private boolean isCopy(boolean from) {
+        return statement.command() instanceof SessionCommand.Copy(CopyStatement copy) && copy.from() == from;
     }
 
     /** Returns the query of DECLARE or COPY TO. */

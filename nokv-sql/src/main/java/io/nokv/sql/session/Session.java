@@ -184,8 +184,7 @@ public final class Session implements SqlSession {
 
     private SqlResult executeStatement(PreparedSql statement, List<Object> parameters, long statementId, long maxRows,
             long timeoutMillis) {
-        if (statement instanceof PreparedCommand command && command.copy() instanceof CopyStatement copy
-                && copy.from()) {
+        if (statement instanceof PreparedCommand command && command.statement().command() instanceof SessionCommand.Copy(CopyStatement copy) && copy.from()) {
             if (!copies.isUnfinished()) {
                 beginStatement();
             }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.nokv.jdbc.CopyManager;
+import io.nokv.jdbc.CopyClient;
 import io.nokv.testing.Tier;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -43,12 +43,12 @@ class DriverCopyTest {
     private static final int ROWS = 20_000;
 
     private Connection connection;
-    private CopyManager copies;
+    private CopyClient copies;
 
     @BeforeEach
     void connect() throws SQLException {
         connection = DriverManager.getConnection(SERVER.url());
-        copies = new CopyManager(connection);
+        copies = new CopyClient(connection);
         value("DROP TABLE IF EXISTS t");
         value("CREATE TABLE t (id int PRIMARY KEY, note text, data bytea)");
     }
@@ -202,6 +202,6 @@ class DriverCopyTest {
         assertEquals("42809",
                 assertThrows(SQLException.class, () -> copies.copyOut("SELECT 1", new StringWriter())).getSQLState());
         String message = assertThrows(SQLException.class, () -> value(INTO)).getMessage();
-        assertTrue(message.contains("CopyManager"), message);
+        assertTrue(message.contains("CopyClient"), message);
     }
 }

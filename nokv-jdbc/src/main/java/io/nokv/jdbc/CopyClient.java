@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * COPY over a connection of NoKV's driver, which may belong to a pool. The methods have the names of pgJDBC's class, and return the number of rows. No other
  * thread may use the connection meanwhile.
  */
-public final class CopyManager {
+public final class CopyClient {
     private static final int PIECE_BYTES = 256 << 10;
 
     private final Connection connection;
@@ -36,7 +36,7 @@ public final class CopyManager {
         void write(byte[] piece) throws IOException;
     }
 
-    public CopyManager(Connection connection) {
+    public CopyClient(Connection connection) {
         this.connection = connection;
     }
 
