@@ -108,6 +108,7 @@ class GitModelTest {
         private Path plain;
         /** The files that a reader of the dataset's path must see. */
         private Map<String, String> shown = Map.of();
+        private final List<String> steps = new ArrayList<>();
         private int serial;
 
         Model(GitTeam team, Path top, SplittableRandom random, Map<String, Integer> counts) throws IOException {
@@ -129,10 +130,12 @@ class GitModelTest {
             shown = files(plain);
             for (int step = 0; step < Tier.size(20, 80); step++) {
                 // Every run starts with two branches that differ, and so has each kind of publication and a merge.
-                counts.merge(step(step < START.size() ? START.get(step) : random.nextInt(30)), 1, Integer::sum);
+                steps.add(step(step < START.size() ? START.get(step) : random.nextInt(30)));
+                counts.merge(steps.getLast(), 1, Integer::sum);
                 Folders.delete(team.admin.file("reader"));
                 team.admin.ok("pull /datasets/data reader");
-                assertEquals(shown, Folders.read(team.admin.file("reader")));
+                assertEquals(shown, Folders.read(team.admin.file("reader")),
+                        () -> "after " + steps + "\n" + tracked.ok("log").out());
                 assertEquals(files(plain), files(tracked.directory()));
                 assertEquals("", Git.run(tracked.directory(), "status --porcelain"));
             }
@@ -389,7 +392,11 @@ class GitModelTest {
                 commit();
             });
             tracked.fails(1, "--revive", "pull");
-            tracked.ok("push --revive");
+            // The command also publishes a merge of main that no push has published.
+            String ofMain = GitTeam.label(Git.run(tracked.directory(), "show main:data.nokv"));
+            if (tracked.ok("push --revive").err().contains("revived /datasets/data@" + ofMain)) {
+                shown = versionAt("main").files;
+            }
             pull();
             return "restore";
         }

@@ -184,7 +184,8 @@ public final class Session implements SqlSession {
 
     private SqlResult executeStatement(PreparedSql statement, List<Object> parameters, long statementId, long maxRows,
             long timeoutMillis) {
-        if (statement instanceof PreparedCommand command && command.statement().command() instanceof SessionCommand.Copy(CopyStatement copy) && copy.from()) {
+        if (statement instanceof PreparedCommand command
+                && command.statement().command() instanceof SessionCommand.Copy(CopyStatement copy) && copy.from()) {
             if (!copies.isUnfinished()) {
                 beginStatement();
             }

@@ -21,6 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** The command of the previous release and the current one push and merge branches of the same tracked dataset. */
 @Tag(Tier.SYSTEM)
 final class ReleasedTrackingTest {
+    private static final String MERGE = "merge right2 --label current";
+    private static final Set<String> MERGED = Set.of("kept", "left", "right");
+
     private final Release release = Release.previous();
     private final Path directory;
     private final UserShell home;
@@ -33,7 +36,8 @@ final class ReleasedTrackingTest {
     @Test
     void onACurrentServer() throws Exception {
         try (LocalServer server = LocalServer.start(directory.resolve("data"))) {
-            assertParentsOfMerge(pushAndMerge(server.grpcAddress()));
+            UserShell current = pushAndMerge(server.grpcAddress());
+            mergeAndExchange(current);
         }
     }
 
@@ -44,17 +48,23 @@ final class ReleasedTrackingTest {
             data = creator.data();
         }
         try (LocalServer server = LocalServer.start(data)) {
-            assertParentsOfMerge(pushAndMerge(server.grpcAddress()));
+            UserShell current = pushAndMerge(server.grpcAddress());
+            current.fails(1, "nokv upgrade", MERGE);
             try (NamespaceClient client = server.connect()) {
                 assertEquals(StorageFormat.OLDEST, client.storageFormat().active());
             }
+            current.ok("upgrade");
+            mergeAndExchange(current);
         }
     }
 
     @Test
     void onTheReleasedServer() throws Exception {
         try (ReleasedServer server = new ReleasedServer(release, directory)) {
-            pushAndMerge(server.endpoints().grpc());
+            UserShell current = pushAndMerge(server.endpoints().grpc());
+            current.fails(1, "nokv upgrade", MERGE);
+            current.ok("pull @released");
+            assertEquals(MERGED, Folders.read(current.file("data")).keySet());
         }
     }
 
@@ -85,13 +95,18 @@ final class ReleasedTrackingTest {
         }
 
         runReleased(earlier, "merge left2 --label released");
-        current.ok("merge right2 --label current");
+        return current;
+    }
+
+    private void mergeAndExchange(UserShell current) throws IOException, InterruptedException {
+        UserShell earlier = home.cd("earlier");
+        current.ok(MERGE);
         // Each command continues from the other's pointer and state.
         runReleased(current, "pull");
         earlier.ok("pull");
-        assertEquals(Set.of("kept", "left", "right"), Folders.read(current.file("data")).keySet());
+        assertEquals(MERGED, Folders.read(current.file("data")).keySet());
         assertEquals(Folders.read(current.file("data")), Folders.read(earlier.file("data")));
-        return current;
+        assertParentsOfMerge(current);
     }
 
     private static void assertParentsOfMerge(UserShell shell) {
