@@ -16,17 +16,17 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** A mount of the namespace as a file system: it answers the requests about names and attributes, and forwards those about open files. */
 final class NamespaceFiles implements KernelMount.FileSystem {
     private static final int EXCLUSIVE = 0200;
     private static final long LOOKUP_WAIT_MILLIS = 2;
-    private static final int ROOT_CHECKS_BEFORE_LEASE = 8;
     /** The largest number of seconds whose nanoseconds fit a long. */
     private static final long MAX_SECONDS = Long.MAX_VALUE / 1_000_000_000L;
     /** How long the kernel caches the attributes of a directory without a lease. It covers the rest of the system call that has looked the directory up. */
     private static final Duration UNLEASED_DIRECTORY_CACHE = Duration.ofMillis(100);
+    /** The same time for the root. Each absolute path checks the root's mode, and no lookup refreshes it. */
+    private static final Duration UNLEASED_ROOT_CACHE = Duration.ofSeconds(1);
 
     private final Namespace namespace;
     private final String mount;
@@ -40,8 +40,6 @@ final class NamespaceFiles implements KernelMount.FileSystem {
     private final LeasedDirectories leases;
     private final KernelNames names;
     private final Duration nameCache;
-    /** The requests for the root's attributes since the last lookup in the root. */
-    private final AtomicLong rootChecks = new AtomicLong();
 
     /** @param nameCache how long the kernel may use a name without looking it up again */
     NamespaceFiles(Namespace namespace, String mount, Capacity capacity, Inodes inodes, FileRequests files,
@@ -158,9 +156,6 @@ final class NamespaceFiles implements KernelMount.FileSystem {
     }
 
     private void lookup(Request r, FileName name) {
-        if (r.isAboutRoot()) {
-            rootChecks.set(0);
-        }
         LeasedDirectories.Lookup leased = leases.lookup(r.inode(), name, nameCache.isZero() && names.takesLoans());
         Duration loan = names.lend(r, leased == null ? null : leased.loan());
         Entry found = leased == null ? lookups.find(r.inode(), name) : leased.entry();
@@ -274,17 +269,13 @@ final class NamespaceFiles implements KernelMount.FileSystem {
             answerAttributes(r, inodes.leasedAttributes(r.inode()));
             return;
         }
-        // Each absolute path checks the root's mode. A lookup requests the lease too, but none arrives while the kernel caches the names.
-        if (r.isAboutRoot() && rootChecks.incrementAndGet() >= ROOT_CHECKS_BEFORE_LEASE) {
-            leases.request(r.inode());
-        }
         LeasedDirectories.Lookup leased = leases.lendAttributes(r.inode());
         Entry entry = leased == null ? null : leased.entry();
         if (leased != null && entry != null) {
             Duration loan = names.lend(r, leased.loan());
             r.answerAttributes(node.saw(entry.attributes()), loan);
         } else {
-            r.answerAttributes(inodes.attributes(r.inode()), Duration.ZERO);
+            r.answerAttributes(inodes.attributes(r.inode()), r.isAboutRoot() ? UNLEASED_ROOT_CACHE : Duration.ZERO);
         }
     }
 

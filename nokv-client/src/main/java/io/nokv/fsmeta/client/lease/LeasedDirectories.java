@@ -213,13 +213,6 @@ public final class LeasedDirectories implements AutoCloseable {
         return covered == null ? null : covered.entry().attributes;
     }
 
-    /** Requests the lease of a directory that no lookup reaches, such as a root, unless it has one. */
-    public void request(long directory) {
-        if (renewals.ensureValid() && ifValid(() -> copies.granted(directory)) == null) {
-            loads.load(directory, null, false);
-        }
-    }
-
     /** Returns false if leases are turned off, or the server grants none. */
     public boolean mayLease() {
         synchronized (copies) {

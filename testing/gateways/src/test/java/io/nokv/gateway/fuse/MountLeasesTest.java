@@ -166,23 +166,6 @@ class MountLeasesTest {
     }
 
     @Test
-    void theRootHasTheModeThatAnotherClientHasSet() throws Exception {
-        try (LocalServer server = LocalServer.start(scratch.resolve("data"));
-                NamespaceClient client = server.connect()) {
-            populate(client, "a");
-            try (TestMount _ = mount(client, (_, _) -> {})) {
-                awaitLeased("a/inner/file");
-                for (int mode = 0700; mode < 0710; mode++) {
-                    client.apply(
-                            new Mutation.SetAttr(MOUNT, Namespace.ROOT_INODE, mode, null, null, null, null, null, null),
-                            null);
-                    assertEquals(mode, mode(""));
-                }
-            }
-        }
-    }
-
-    @Test
     void aRecallKeepsTheWorkingDirectoryOfAProgram() throws Exception {
         try (LocalServer server = LocalServer.start(scratch.resolve("data"));
                 NamespaceClient client = server.connect()) {
