@@ -22,9 +22,9 @@ interface GuardedSessions extends GuardedCalls {
                 return all().rowLocks().advisoryLocks(mount, session);
             }
 
-            // It needs no right, because only a session knows its own number.
             @Override
             public SessionLock.State locksOf(long session, @Nullable List<SessionLock> contended) {
+                rights().requireAdministrator("listing the locks of a session");
                 return all().rowLocks().locksOf(session, contended);
             }
         };

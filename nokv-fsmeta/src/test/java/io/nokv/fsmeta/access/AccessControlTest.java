@@ -190,7 +190,7 @@ class AccessControlTest {
         refusals.keySet().removeAll(Set.of("copyDatabase", "copyCluster", "checkDatabase", "retention.keepsHistory",
                 "retention.setKeepsHistory", "isPostgresMode", "usesRe2", "setUsesRe2", "enablePostgresMode",
                 "capabilities", "storageFormat",
-                "finalizeUpgrade", "checkUpgrade"));
+                "finalizeUpgrade", "checkUpgrade", "locks.locksOf"));
         refusals.values().removeIf(Reason.MOUNT_NOT_FOUND.name()::equals);
         assertEquals(Map.of(), refusals);
         assertEquals(List.of(), access.as("outsider").mounts());

@@ -125,7 +125,7 @@ final class SessionExecutor implements SqlExecutor {
 
     @Override
     public SessionLock.State locks(@Nullable List<SessionLock> contended) {
-        return context.namespace.rowLocks().locksOf(context.lockId, contended);
+        return context.engine.unrestricted().rowLocks().locksOf(context.lockId, contended);
     }
 
     @Override
