@@ -213,7 +213,7 @@ class AccessControlTest {
                         "snapshotSubtree", "ensureSnapshot", "scheduleSnapshots", "retireSnapshot",
                         "createFixedSnapshot", "createSession", "detachedObjects", "dropDetached", "enablePostgresMode",
                         "setLock", "renewSession", "setUsesRe2", "finalizeUpgrade", "checkUpgrade",
-                        "destroySession", "closedFiles",
+                        "destroySession", "closedFiles", "locks.locksOf",
                         "journals.set", "journals.drop", "journals.createConsumer",
                         "txn.apply", "txn.applyAll", "txn.createParent", "txn.lockRows", "txn.rewrite",
                         "txn.mergeDraft", "txn.labelCommit", "views.put", "views.rename", "views.setQuery",

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.jdbc.CopyClient;
 import io.nokv.server.Programs;
 import io.nokv.server.cli.UserShell;
 import io.nokv.server.testing.LocalServer;
@@ -156,7 +157,8 @@ final class DatasetGuideTest {
         Path classes = Files.createTempDirectory(directory, "program");
         Path source = Files.writeString(classes.resolve("Step.java"), program);
         assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", "-cp",
-                classes.toString(), source.toString()));
+                Path.of(CopyClient.class.getProtectionDomain().getCodeSource().getLocation().toURI()).toString(),
+                source.toString()));
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         PrintStream before = System.out;
         try (URLClassLoader loader = new URLClassLoader(new URL[]{classes.toUri().toURL()},
